@@ -142,23 +142,20 @@ export class LogSegments {
     }
     this.generation++
     this.mayHavePlain = true
-    this.discardExcess()
   }
 
   /**
-   * Files of a log that grew too fast exceed their limit, so the newer ones may already contain everything that should
-   * be kept.
+   * Removes the oldest files, so that the log stays within the size of all its files when it has grown by `comingBytes`.
+   * The newest full file always stays, because the current one may be empty.
    */
-  private discardExcess(): void {
+  makeRoom(comingBytes: number): void {
     const { fileBytesMax = Infinity, files } = this.limits
-    let newerBytes = 0
+    let bytes = this.currentBytes + comingBytes
     for (let back = 1; back < files; back++) {
-      for (const suffix of ['', '.gz']) {
-        const path = `${this.path}.${back}${suffix}`
-        const { size } = statSync(path, { throwIfNoEntry: false }) ?? { size: 0 }
-        if (newerBytes >= fileBytesMax * (files - 1)) this.discard(path)
-        newerBytes += size
-      }
+      const path = [`${this.path}.${back}`, `${this.path}.${back}.gz`].find((name) => existsSync(name))
+      if (path === undefined) return
+      bytes += statSync(path).size
+      if (back > 1 && bytes > fileBytesMax * files) this.discard(path)
     }
   }
 

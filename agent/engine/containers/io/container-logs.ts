@@ -7,6 +7,7 @@ import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { deliveryOf } from '../../log-drivers/delivery.js'
 import { onGrowth } from '../../log-drivers/growth.js'
+import { GrowthRate } from '../../log-drivers/growth-rate.js'
 import { isBuiltIn, isReadable, isRemote, logLimits, policyLimits, type LogOptions } from '../../log-drivers/options.js'
 import { findLogPlugin, type LogPlugins } from '../../log-drivers/plugins.js'
 import type { LogWriter } from '../../log-drivers/read.js'
@@ -30,7 +31,13 @@ const growthCheckPeriodMs = 50
 /** The period for logs that the policy rotates, which are many, and have large files. */
 const policyCheckPeriodMs = 500
 /** More frequent rotation would cost more than the disk space it saves. */
-const checkDelayMinMs = 25
+const checkDelayMinMs = 5
+/** How long a log grows after a rest, before its rate is measured. */
+const firstCheckDelayMs = 25
+/** A file is rotated this long before it is full, because the supervisor goes on writing until it has opened the next. */
+const rotateAheadMs = 10
+/** Room is made for the growth of this time, because a check may be late, and deleting a file takes a while. */
+const deleteAheadMs = 50
 /** How long a log must be quiet before full files are compressed. */
 const compressAfterIdleMs = 2_000
 /** The default buffer of `mode=non-blocking`: Docker's ring buffer. */
@@ -52,7 +59,7 @@ interface KnownLog {
   /** Set while the log does not grow. */
   watch?: Disposable
   bytes: number
-  lastCheckMs: number
+  rate: GrowthRate
   rotatedMs: number
 }
 
@@ -283,12 +290,12 @@ export class ContainerLogs {
     void shipper.waitUntilDone().then(() => this.leaving.delete(shipper))
   }
 
-  /** Starts a new file if the current one is over its limit, and removes the oldest beyond `max-file`. */
+  /** Starts a new file if the current one is full, and removes the oldest beyond `max-file`. */
   async rotate(container: Container): Promise<void> {
     const known = this.of(container)
     const { segments } = known
     const limit = this.limitOf(container)
-    if (limit === undefined || !container.isUp || segments.currentBytes <= limit) return
+    if (limit === undefined || !container.isUp || segments.currentBytes <= fullBytesOf(known, limit)) return
     known.rotatedMs = this.deps.clock.monotonicMs()
     known.bytes = 0
     segments.rotate()
@@ -364,17 +371,18 @@ export class ContainerLogs {
     const nowMs = this.deps.clock.monotonicMs()
     const bytes = segments.currentBytes
     const grewBytes = bytes - known.bytes
-    const perMs = Math.max(0, grewBytes) / Math.max(1, nowMs - known.lastCheckMs)
-    Object.assign(known, { bytes, lastCheckMs: nowMs })
+    known.rate.add(grewBytes, nowMs)
+    known.bytes = bytes
+    const isFull = bytes > fullBytesOf(known, limit)
     const logFailure = (err: unknown): void =>
       this.deps.log.warn('cannot rotate a log', { container: container.id, err })
-    if (bytes > limit) this.rotate(container).catch(logFailure)
+    if (isFull) this.rotate(container).catch(logFailure)
     else if (nowMs - known.rotatedMs > compressAfterIdleMs) segments.compress().catch(logFailure)
-    const fullInMs = perMs === 0 ? Infinity : (bytes > limit ? limit : limit - bytes) / perMs
     const periodMs = segments.limits === policyLimits ? policyCheckPeriodMs : growthCheckPeriodMs
-    if (grewBytes !== 0 || bytes > limit)
-      this.scheduleCheck(container, Math.max(checkDelayMinMs, Math.min(periodMs, fullInMs)))
-    else if (!segments.mayCompress) this.watchGrowth(container, known)
+    if (grewBytes !== 0 || isFull) {
+      segments.makeRoom(Math.min(limit, known.rate.bytesPerMs * deleteAheadMs))
+      this.scheduleCheck(container, delayUntilFull(known, limit, periodMs))
+    } else if (!segments.mayCompress) this.watchGrowth(container, known, limit)
     if (!known.watch && !this.timers.has(container.id)) this.scheduleRound(pollPeriodMs)
   }
 
@@ -386,18 +394,22 @@ export class ContainerLogs {
   }
 
   /** Without a watch, the periodic check continues. */
-  private watchGrowth(container: Container, known: KnownLog): void {
+  private watchGrowth(container: Container, known: KnownLog, limit: number): void {
+    const checkSoon = (): void => {
+      // The time of rest would hide the rate of a flood that begins now.
+      known.rate.add(0, this.deps.clock.monotonicMs())
+      this.scheduleCheck(container, delayUntilFull(known, limit, firstCheckDelayMs))
+    }
     const watch = onGrowth(known.segments.path, () => {
       delete known.watch
-      if (this.known.get(container.id) === known && !this.closed && !this.timers.has(container.id))
-        this.scheduleCheck(container, checkDelayMinMs)
+      if (this.known.get(container.id) === known && !this.closed && !this.timers.has(container.id)) checkSoon()
     })
     if (watch) known.watch = watch
     // The watch does not report earlier changes.
     if (watch && known.segments.currentBytes !== known.bytes) {
       watch[Symbol.dispose]()
       delete known.watch
-      this.scheduleCheck(container, checkDelayMinMs)
+      checkSoon()
     }
   }
 
@@ -414,11 +426,26 @@ export class ContainerLogs {
       const hasNoOptions = driver === 'json-file' && Object.keys(options).length === 0
       const limits = hasNoOptions ? policyLimits : logLimits(driver, options)
       const segments = new LogSegments(this.deps.paths.log(container.id), limits)
-      known = { segments, bytes: segments.currentBytes, lastCheckMs: this.deps.clock.monotonicMs(), rotatedMs: 0 }
+      known = {
+        segments,
+        bytes: segments.currentBytes,
+        rate: new GrowthRate(this.deps.clock.monotonicMs()),
+        rotatedMs: 0,
+      }
       this.known.set(container.id, known)
     }
     return known
   }
+}
+
+/** The size above which the current file is rotated. */
+function fullBytesOf({ rate }: KnownLog, limit: number): number {
+  return limit - Math.min(limit / 4, Math.floor(rate.bytesPerMs * rotateAheadMs))
+}
+
+function delayUntilFull(known: KnownLog, limit: number, delayMaxMs: number): number {
+  const leftBytes = Math.max(1, fullBytesOf(known, limit) - known.bytes)
+  return Math.max(checkDelayMinMs, Math.min(delayMaxMs, leftBytes / known.rate.bytesPerMs))
 }
 
 function takeBegun(known: KnownLog): LogTarget | undefined {

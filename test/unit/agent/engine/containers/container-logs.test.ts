@@ -73,8 +73,30 @@ describe('the logs of a container', () => {
     appendFileSync(path, 'y'.repeat(2000))
     await eventually('the growth is noticed again', () => clock.pendingTimers === 1)
     await clock.advance(25)
-    assert.equal(existsSync(`${path}.2`), true)
+    assert.equal(statSync(`${path}.1`).size, 2010)
   })
+
+  for (const [options, statedMiB, keptMiB] of [
+    [{ 'max-size': '10m', 'max-file': '3' }, 30, 15],
+    [{ 'max-size': '20m' }, 20, 7],
+    [{}, 50, 30],
+  ] as const)
+    it(`stay within ${statedMiB} MiB in a flood of 300 MB/s that begins after a rest`, async () => {
+      container.record.hostConfig.LogConfig = { Type: 'json-file', Config: options }
+      logs.policy = { rotates: () => true, keep: () => undefined }
+      logs.ship(container)
+      await clock.advance(60_000)
+      appendFileSync(path, 'x')
+      await eventually('the growth is noticed', () => clock.pendingTimers === 1)
+      const { segments } = logs.source(container)
+      for (let ms = 0; ms < 400; ms++) {
+        appendFileSync(path, '')
+        truncateSync(path, statSync(path).size + 300_000)
+        const mib = segments.listPaths().reduce((sum, one) => sum + statSync(one).size, 0) / 2 ** 20
+        assert.ok(mib <= statedMiB && (ms < 200 || mib >= keptMiB), `${mib} MiB after ${ms} ms`)
+        await clock.advance(1)
+      }
+    })
 
   for (const [options, isRotated] of [
     [{}, true],

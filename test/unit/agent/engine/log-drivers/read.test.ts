@@ -127,17 +127,16 @@ describe('the log reader', () => {
       readdirSync(folder)
         .filter((name) => !name.includes('discarded'))
         .sort()
-    for (const bytes of [110, 120, 130]) {
+    const fill = (bytes: number): void => {
       writeFileSync(path, 'x'.repeat(bytes))
       segments.rotate()
+      segments.makeRoom(0)
     }
+    for (const bytes of [110, 120, 130]) fill(bytes)
     assert.deepEqual(names(), ['c.log.1', 'c.log.2', 'c.log.3'])
-    writeFileSync(path, 'x'.repeat(290))
-    segments.rotate()
-    // 290 bytes are less than the 300 that three full files would have.
+    fill(270)
     assert.deepEqual(names(), ['c.log.1', 'c.log.2'])
-    writeFileSync(path, 'x'.repeat(1000))
-    segments.rotate()
+    fill(1000)
     assert.deepEqual(names(), ['c.log.1'])
     await eventually('the excess files are gone', () => readdirSync(folder).length === 1)
   })
