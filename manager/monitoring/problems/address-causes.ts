@@ -3,7 +3,7 @@ import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 import type { ReadTx } from '../../store/store.js'
 import type { JudgedFault } from './causes.js'
 
-const effectsOnDataPath: readonly ProblemCode[] = ['node-impaired', 'tunnel-down']
+const effectsOnDataPath: readonly ProblemCode[] = ['node-impaired', 'tunnel-down', 'port-blocked']
 const effectsOnManagement: readonly ProblemCode[] = ['node-down', 'manager-unreachable', 'api-port-failed']
 
 /**

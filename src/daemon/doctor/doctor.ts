@@ -43,7 +43,7 @@ import { selectsService, type Sites } from '../sites/sites.js'
 import type { LastSwarmBackup } from '../swarm-backups/last-backup.js'
 import { swarmBackupFindings } from '../swarm-backups/reports.js'
 import type { SwarmBackupSchedule } from '../swarm-backups/schedule.js'
-import { addressFindings, remedyByAddress } from './address-findings.js'
+import { addressFindings, blameMissingAddress, remedyByAddress } from './address-findings.js'
 import { backupFindings } from './backup-findings.js'
 import { BackupPlaces } from './backup-places.js'
 import { nodeCertificateFindings } from './certificate-findings.js'
@@ -336,7 +336,7 @@ export class Doctor {
       NodeID: membership?.identity.nodeId ?? '',
       DataPathMtu: membership ? kernel.underlayMtu(membership.state.dataPathAddress) : 0,
       ...(parts.networkTables.hasWorkingTunnels && { HasWorkingTunnels: true }),
-      Findings: ofPaths.length > 0 ? withoutPassedMtu(findings) : findings,
+      Findings: blameMissingAddress(ofPaths.length > 0 ? withoutPassedMtu(findings) : findings),
     }
   }
 }
