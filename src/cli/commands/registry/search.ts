@@ -30,10 +30,10 @@ export const search = verb({
   usage: 'TERM',
   minArgs: 1,
   flags: {
-    filter: flag.list('Filter output based on conditions provided', { short: 'f', valueName: 'filter' }),
+    filter: flag.list('Show only what matches KEY=VALUE', { short: 'f', valueName: 'filter' }),
     format: flag.string(listFormatHelp),
-    limit: flag.int('Max number of search results'),
-    'no-trunc': flag.bool("Don't truncate output"),
+    limit: flag.int('Show at most this many repositories'),
+    'no-trunc': flag.bool('Print long values in full'),
   },
   async run({ context, args: [term = ''], flags }) {
     const auth = await registryAuthOf(context, term)

@@ -11,12 +11,12 @@ import { waitFlags } from '../../progress/wait-flags.js'
 
 export const scale = verb({
   name: 'scale',
-  summary: 'Scale one or multiple replicated services',
+  summary: 'Set how many replicas services run',
   usage: 'SERVICE=REPLICAS [SERVICE=REPLICAS...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
-    detach: flag.bool('Exit immediately instead of waiting for the service to converge', { short: 'd' }),
+    detach: flag.bool('Return at once, while the tasks change in the background', { short: 'd' }),
     ...waitFlags,
   },
   async run({ context, args, flags }) {

@@ -21,8 +21,8 @@ import { describeWaitingPlan, reportSync } from '../../stack/source-report.js'
 import { formatSource } from '../../stack/source-view.js'
 
 const syncFlags = {
-  detach: flag.bool('Exit immediately instead of waiting for the deployment', { short: 'd' }),
-  quiet: flag.bool('Suppress progress output', { short: 'q' }),
+  detach: flag.bool('Return at once, while the deployment continues in the background', { short: 'd' }),
+  quiet: flag.bool('Show no progress', { short: 'q' }),
   ...waitFlags,
 }
 const exitCodes =
@@ -135,7 +135,7 @@ export const approve = verb({
   minArgs: 1,
   flags: {
     'if-plan': flag.string('Approve only the plan with this ID, as printed by "skep stack source"'),
-    yes: flag.bool('Do not prompt for confirmation', { short: 'y' }),
+    yes: flag.bool('Go ahead without asking', { short: 'y' }),
     ...syncFlags,
   },
   async run({ context, args: [stack = ''], flags }) {

@@ -10,7 +10,7 @@ export const exportVerb = verb({
   summary: "Export a volume's content as a tar archive",
   usage: 'VOLUME',
   minArgs: 1,
-  flags: { output: flag.string('Write to a file, instead of STDOUT', { short: 'o' }) },
+  flags: { output: flag.string('File that receives the archive (default: standard output)', { short: 'o' }) },
   async run({ context, args: [name = ''], flags }) {
     if (flags.output === undefined) {
       if (context.stdout.isTTY) throw invalid('cowardly refusing to save to a terminal. Use the -o flag or redirect')
