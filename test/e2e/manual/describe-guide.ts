@@ -19,10 +19,12 @@ interface GuideOptions {
   hosts?: number
   /** How many of them are in the swarm when the page begins. `host1` is its manager. */
   joined?: number
+  /** Runs before the page, for example to load an image that the lab's mirror lacks. */
+  prepare?: (lab: Lab, context: Mocha.Context) => Promise<void>
 }
 
 /** Defines the test of a guide that needs only a swarm. Each guide has its own file, so that they run side by side. */
-export function describeGuide(guide: string, { hosts = 3, joined = hosts }: GuideOptions = {}): void {
+export function describeGuide(guide: string, { hosts = 3, joined = hosts, prepare }: GuideOptions = {}): void {
   describe(`a guide, followed on ${hosts === 1 ? 'one host' : `${hosts} hosts`}`, function () {
     this.timeout(900_000)
     let pages: PageLab
@@ -35,7 +37,7 @@ export function describeGuide(guide: string, { hosts = 3, joined = hosts }: Guid
       await pages?.lab.close()
     })
 
-    it(`prints what ${guide} shows`, async () => {
+    it(`prints what ${guide} shows`, async function () {
       const { lab } = pages
       const manager = lab.host(1)
       const text = readFileSync(join(repositoryRoot, guide), 'utf8')
@@ -46,6 +48,7 @@ export function describeGuide(guide: string, { hosts = 3, joined = hosts }: Guid
       await eventually('all nodes are ready', async () =>
         (await nodes(manager)).every(({ status }) => status === 'Ready'),
       )
+      await prepare?.(lab, this)
       await pages.follow(guide)
     })
   })

@@ -117,7 +117,7 @@ innodb-buffer-pool-size = 16M
 innodb-log-file-size = 8M
 `
 
-function mariadb(): ImageRecipe {
+export function mariadb(): ImageRecipe {
   return {
     name: 'mariadb:11',
     entrypoint: ['/entrypoint.sh'],
