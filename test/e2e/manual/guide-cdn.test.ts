@@ -29,7 +29,7 @@ describe('the guide for a CDN, with nginx as the CDN and pebble as the authority
   let originRoot: Issued
 
   const addRoutes = (...routes: string[]): Promise<string> =>
-    host.skep('service', 'update', '-d', ...routes.flatMap((route) => ['--http-add', route]), 'shop')
+    host.skep('service', 'update', '-d', ...routes.flatMap((route) => ['--http-add', route]), 'shop_web')
   const visit = (name: string): Promise<string> =>
     host.runOk('curl', ['-fsSL', '--max-redirs', '5', '--noproxy', '*', '--cacert', cdn.rootPath, `https://${name}/`])
   const waitForSite = (name: string): Promise<boolean> =>
@@ -86,7 +86,7 @@ describe('the guide for a CDN, with nginx as the CDN and pebble as the authority
   })
 
   it('has doctor and the trace tell a working site from a redirect loop', async () => {
-    await addRoutes('shop.example.com=80 cert=shop_cert')
+    await addRoutes('shop.example.com=80 cert=shop_tls')
     await waitForSite('shop.example.com')
     await waitForOutput('doctor', /ok +routes +proxies, names and certificates work/)
     cdn.choose('shop.example.com', 'flexible')
