@@ -185,7 +185,7 @@ const rules = verb({
 
 const revoke = verb({
   name: 'revoke',
-  summary: 'Remove rules, with the keys and users that they gave',
+  summary: 'Remove sign-in rules, and the keys and users that were created through them',
   usage: 'ISSUER RULE [RULE...]',
   minArgs: 2,
   maxArgs: Infinity,

@@ -36,7 +36,7 @@ export const backup = verb({
   name: 'backup',
   summary: 'Back up a local volume with restic',
   details: [
-    'Takes a point-in-time snapshot of the volume and of the other volumes of its containers.',
+    'Saves the volume and the other volumes of its containers as they are at one moment.',
     'Creates the repository if there is none. Ctrl-C cancels the backup.',
   ].join('\n'),
   usage: 'VOLUME',

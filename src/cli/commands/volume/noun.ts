@@ -54,7 +54,7 @@ const create = verb({
 
 const update = verb({
   name: 'update',
-  summary: "Update a cluster volume, or a local volume's standby copy",
+  summary: "Update a CSI volume, or a local volume's standby copy",
   usage: 'VOLUME',
   minArgs: 1,
   maxArgs: 1,
@@ -63,7 +63,7 @@ const update = verb({
     const labels = withSettingFlags('volume', {}, flags, given)
     if (Object.keys(labels).length > 0) {
       if (given.has('availability'))
-        throw invalid('conflicting options: --availability is for cluster volumes, --copies for local ones')
+        throw invalid('conflicting options: --availability is for CSI volumes, --copies for local ones')
       return updateCopies(context, name, labels)
     }
     const { ClusterVolume: cluster } = await context.api.volumes.inspect(name)
