@@ -47,7 +47,7 @@ function scaleArgument(text: string): { ref: string; replicas: number } {
   const at = text.indexOf('=')
   if (at <= 0 || at === text.length - 1) {
     throw invalid(
-      `invalid scale specifier '${text}'.\nSee 'skep service scale --help'.\n\nUsage:  skep service scale SERVICE=REPLICAS [SERVICE=REPLICAS...]\n\nScale one or multiple replicated services`,
+      `invalid scale specifier '${text}'.\nSee 'skep service scale --help'.\n\nUsage:  skep service scale SERVICE=REPLICAS [SERVICE=REPLICAS...]\n\nSet how many replicas services run`,
     )
   }
   return { ref: text.slice(0, at), replicas: parseReplicas(text.slice(at + 1)) }
