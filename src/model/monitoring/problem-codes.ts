@@ -1,9 +1,11 @@
+import type { ProblemCheck } from './problem-families.js'
+
 /** One kind of problem. Scripts and alert rules match on codes, so a released one keeps its name and meaning. */
 export interface ProblemKind {
   /** The part of doctor's report that shows it. Nodes find those of `host` themselves, and the leader all others. */
   section: 'host' | 'between' | 'services'
-  /** The name of the check in doctor's report. */
-  check: string
+  /** The name of the check in doctor's report, which also decides the family. */
+  check: ProblemCheck
   /** One sentence for the manual. */
   meaning: string
   /** For the manual, and for a problem that has no remedy of its own. */
