@@ -100,7 +100,7 @@ describe('the manual', () => {
     )
   })
 
-  it('shows in the README all lines for skep that the shop's Compose file has', () => {
+  it("shows in the README all lines for skep that the shop's Compose file has", () => {
     const shown = readBlocks(read('README.md')).find(({ language }) => language === 'yaml')
     const listKeys = (text: string): unknown[] => (text.match(/^ *x-.*/gm) ?? []).map((line): unknown => parse(line))
     assert.deepEqual(listKeys(shown?.text ?? ''), listKeys(read('examples/shop/compose.yml')))
