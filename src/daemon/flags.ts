@@ -61,7 +61,7 @@ export const daemonFlags = {
   feature: flag.list('Turn a feature on or off (cdi is on by default; other features of dockerd have no effect)', {
     valueName: 'name[=bool]',
   }),
-  'firewall-backend': flag.string('Firewall backend to use: nftables, accepted for compatibility'),
+  'firewall-backend': flag.string('Always nftables; accepted for compatibility'),
   'fixed-cidr': flag.string('Range from which containers on the network "bridge" get IPv4 addresses', {
     valueName: 'cidr',
   }),
@@ -81,7 +81,7 @@ export const daemonFlags = {
   ),
   icc: flag.bool('Let containers on the network "bridge" reach each other', { default: true }),
   init: flag.bool('Turn on --init for containers that do not set it'),
-  'init-path': flag.string('Path to the init program (default: search the standard locations)'),
+  'init-path': flag.string('Program that --init starts (default: search the standard locations)'),
   'insecure-registry': flag.list('Allow plain HTTP and unverified certificates for this registry or subnet'),
   ip: flag.string('Address on which the network "bridge" publishes ports that name none', {
     valueName: 'ip',
@@ -92,8 +92,8 @@ export const daemonFlags = {
     'Let this host route between its other networks when skepd has to enable IP forwarding',
   ),
   'ip-masq': flag.bool(`Send traffic from the network "bridge" out under the host's address`, { default: true }),
-  ip6tables: flag.bool('Enable addition of firewall rules for IPv6', { default: true }),
-  iptables: flag.bool('Enable addition of firewall rules for IPv4', { default: true }),
+  ip6tables: flag.bool('Let skepd write its firewall rules for IPv6', { default: true }),
+  iptables: flag.bool('Let skepd write its firewall rules for IPv4', { default: true }),
   ipv6: flag.bool('Give containers on the network "bridge" IPv6 addresses'),
   'keep-moved-volumes': flag.duration(
     'How long the old copy of a moved volume is kept; 0 keeps it until it is removed',
@@ -119,7 +119,7 @@ export const daemonFlags = {
   'max-concurrent-uploads': flag.int('How many layers a push sends at once', { default: 5 }),
   'max-download-attempts': flag.int('How often a pull tries to fetch a layer', { default: 5 }),
   'metrics-addr': flag.string('HOST:PORT on which Prometheus can read /metrics', { valueName: 'host:port' }),
-  mtu: flag.int('MTU of the default bridge network', { default: 1500 }),
+  mtu: flag.int('Largest packet on the network "bridge", in bytes', { default: 1500 }),
   'no-new-privileges': flag.bool('Keep setuid programs from gaining rights, unless a container says otherwise'),
   'no-proxy': flag.string(
     'Names and addresses to reach without a proxy, with commas between them (default: $NO_PROXY)',
@@ -132,7 +132,7 @@ export const daemonFlags = {
     { valueName: 'path' },
   ),
   pidfile: flag.string("File that receives the daemon's process ID", { short: 'p', default: '/run/skep.pid' }),
-  'raw-logs': flag.bool('Full timestamps without colours (always on; accepted for compatibility)'),
+  'raw-logs': flag.bool('No effect, because the log is always plain; accepted for compatibility'),
   'registry-mirror': flag.list('Registry to try before Docker Hub'),
   'seccomp-profile': flag.string('File with the system calls that containers may make, or "unconfined" for all', {
     default: 'builtin',

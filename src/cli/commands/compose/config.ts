@@ -27,7 +27,7 @@ export const config = composeVerb({
     'lock-image-digests': flag.bool('Print a second Compose file that fixes each image at its digest'),
     models: flag.bool('Instead of the file, list its models'),
     networks: flag.bool('Instead of the file, list its networks'),
-    'no-consistency': flag.bool("Don't check model consistency"),
+    'no-consistency': flag.bool('Skip the check that the parts of the file fit together'),
     'no-env-resolution': flag.bool('Keep env_file as it is, without reading the files'),
     'no-interpolate': flag.bool('Leave variables as they are written'),
     'no-normalize': flag.bool('Leave out what is only implied, such as the default network'),

@@ -59,7 +59,7 @@ const flags = {
   'metadata-file': flag.string("File that receives the result's digest and other facts, as JSON"),
   network: flag.string('Network that RUN steps use, such as "host" or "none"', { default: 'default' }),
   'no-cache': flag.bool('Run every step again, even if it is cached'),
-  'no-cache-filter': flag.list('Do not use the cache for these stages'),
+  'no-cache-filter': flag.list('Run these stages again, even if they are cached'),
   brief: flag.bool('Without a terminal, leave out the steps that end at once and print nothing', { hidden: true }),
   'only-logins': flag.string('Send only the logins of these registries, separated by commas', { hidden: true }),
   output: flag.list('Where the result goes, such as "type=local,dest=DIR"', { short: 'o' }),
@@ -80,7 +80,7 @@ const flags = {
   ssh: flag.list('Offer an ssh agent to RUN --mount=type=ssh, as "default" or ID[=SOCKET]', {
     valueName: 'string',
   }),
-  tag: flag.list('Name and optionally a tag (format: "name:tag")', { short: 't' }),
+  tag: flag.list('What to call the image, as NAME[:TAG]', { short: 't' }),
   target: flag.string('Stop at this stage of the Dockerfile'),
   ulimit: flag.list('Limit for each process, as NAME=SOFT[:HARD], such as nofile=4096'),
 } as const

@@ -26,7 +26,7 @@ function listingOf(noTrunc: boolean): Listing<ImageSearchResponseItem> {
 
 export const search = verb({
   name: 'search',
-  summary: 'Search Docker Hub, or the registry of TERM, for images',
+  summary: 'Find repositories in the registry that TERM names, or else on Docker Hub',
   usage: 'TERM',
   minArgs: 1,
   flags: {

@@ -47,7 +47,7 @@ export const extensionFlags = {
   ip6: flag.string('IPv6 address on the first network, for a service with one task'),
   ipc: runFlags.ipc,
   'mac-address': flag.string('MAC address on the first network'),
-  'memory-swap': flag.string("Limit of memory plus swap: '-1' for unlimited swap", { valueName: 'bytes' }),
+  'memory-swap': flag.string('Most memory and swap together; -1 allows any amount of swap', { valueName: 'bytes' }),
   'memory-swappiness': flag.int('How readily the kernel swaps the container out, from 0 to 100'),
   'oom-kill-disable': runFlags['oom-kill-disable'],
   pid: runFlags.pid,

@@ -7,7 +7,7 @@ import { escapeInLines } from '../../terminal-text.js'
 
 export const exportVerb = verb({
   name: 'export',
-  summary: "Export a volume's content as a tar archive",
+  summary: 'Pack the files of a volume with tar',
   usage: 'VOLUME',
   minArgs: 1,
   flags: { output: flag.string('File that receives the archive (default: standard output)', { short: 'o' }) },
