@@ -200,7 +200,7 @@ export const problemCodes = {
     check: 'images',
     meaning: 'The registry does not give the digest of a tag that a service follows.',
     remedy:
-      'If the login has expired, deploy with one that lasts: --with-registry-auth, or DOCKER_AUTH_CONFIG for a followed stack.',
+      'If the login has expired, log in with a token that lasts, and deploy again. Swarm commands need --with-registry-auth for that, and a followed stack needs DOCKER_AUTH_CONFIG.',
   },
   'image-available': {
     section: 'services',
