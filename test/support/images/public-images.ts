@@ -48,7 +48,7 @@ export async function publicNginx(name: string): Promise<ImageRecipe> {
   }
 }
 
-const mirrorOf = (lab: Lab): string => withPort(lab.outside.publicAddress, 5000)
+export const mirrorOf = (lab: Lab): string => withPort(lab.outside.publicAddress, 5000)
 
 /** The flags with which skepd or dockerd pulls from the lab's mirror. */
 export function mirrorFlags(lab: Lab): string[] {
