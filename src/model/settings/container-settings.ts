@@ -65,7 +65,7 @@ export const containerSettings = {
     on: 'container',
     since: '0.1.0',
     isForAgents: true,
-    help: '[blocks images](images.md#block-vulnerable-images) with vulnerabilities of this severity or higher',
+    help: '[blocks images](../advanced/scanning.md#block-vulnerable-images) with vulnerabilities of this severity or higher',
     parse: (text, label) => parseSeverity(text, ` in the label ${label}`),
     respell: lowerCase,
     acceptsWrongValue: true,
