@@ -136,6 +136,8 @@ if [ $with_host = 1 ]; then
   need mmdebstrap mmdebstrap
   need debian-archive-keyring '/usr/share/keyrings/debian-archive-keyring.*'
   need e2fsprogs mkfs.ext4
+  need postgresql '/usr/lib/postgresql/*/bin/postgres'
+  need redis-server redis-server
 fi
 if [ $with_bench = 1 ]; then
   need iperf3 iperf3
