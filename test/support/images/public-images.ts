@@ -26,8 +26,10 @@ function publicBusybox(name: string): ImageRecipe {
   return { name, command: ['sh'] }
 }
 
-export function publicRedis(name: string): ImageRecipe {
-  const files = filesWithLibraries(['/usr/bin/redis-server', '/usr/bin/redis-cli'])
+export function publicRedis(
+  name: string,
+  files = filesWithLibraries(['/usr/bin/redis-server', '/usr/bin/redis-cli']),
+): ImageRecipe {
   return { name, command: ['redis-server', '--protected-mode', 'no'], workingDir: '/data', volumes: ['/data'], files }
 }
 
