@@ -124,7 +124,10 @@ export class Follower {
   private async showMigration(): Promise<void> {
     if (!this.migration) return
     const { service, taskId } = this.migration
-    const tasks = await this.rounds.currentTasks(service.ID ?? this.ref)
+    const tasks = await this.rounds.currentTasks(service.ID ?? this.ref).catch((thrown: unknown) => {
+      if (kindOf(thrown) !== 'notFound') throw thrown
+      return []
+    })
     const state = tasks.find(({ ID }) => ID === taskId)?.Status?.State ?? 'ended'
     if (state === 'running') return
     this.migration = undefined

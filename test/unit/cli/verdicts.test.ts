@@ -134,7 +134,7 @@ for (const hasVerdicts of [true, false])
           let roundsAfterVerdict = 0
           beforeRound = async () => {
             const migration = manager.store.view().byName('service', 'shop_migrate')
-            if (migration?.rollouts?.at(-1)?.outcome === 'completed' && ++roundsAfterVerdict === 5)
+            if (migration?.rollouts?.recent.at(-1)?.outcome === 'completed' && ++roundsAfterVerdict === 5)
               await manager.agent.end(manager.tasks(migration.id)[0]!.id, state)
           }
           const migrate = 'migrate: {image: good, deploy: {restart_policy: {condition: none}}}'
