@@ -174,7 +174,12 @@ describe('skep status', function () {
   it('finds the closed port of a running task, and tells it from maintenance', async () => {
     await inShop('kill $(pidof httpd)')
     const closed = shopSites('does not answer: the port is closed')
-    assert.notDeepEqual(problemsOf(await waitForSites(manager, 'shop', closed)), [])
+    const { Findings } = await waitForSites(manager, 'shop', closed)
+    // Once the task's host has noticed the closed port, its finding takes the place of the site's.
+    assert.ok(
+      Findings.some(({ Level, Subject }) => Level === 'problem' && Subject?.Name === 'shop_web'),
+      JSON.stringify(Findings),
+    )
     await inShop('echo 200 >/tmp/status; httpd -p 80 -h /www </dev/null >/dev/null 2>&1')
     await manager.skep('stack', 'maintenance', 'on', 'shop')
     await waitForSites(manager, 'shop', {
