@@ -6,7 +6,7 @@ import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { converged, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { followAdvice } from '../../support/advice.js'
-import { createCheapRepository } from '../../support/data/backup-tools.js'
+import { createCheapRepository, rareSchedules } from '../../support/data/backup-tools.js'
 import { readRefusal } from '../../support/data/data-problems.js'
 
 /** Each test goes on where the one before has ended. */
@@ -33,7 +33,7 @@ describe('the setup of backups, through a manager that does not lead', function 
     writeFileSync(pathOf('uploads/photo'), 'a photo')
     writeFileSync(
       pathOf('shop.yml'),
-      `x-backup: {paths: {./media: off}}
+      `x-backup: ${JSON.stringify({ ...rareSchedules, paths: { './media': 'off' } })}
 services:
   db:
     image: busybox
