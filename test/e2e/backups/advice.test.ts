@@ -82,9 +82,7 @@ describe('the commands that are printed about backups, and by managers that have
 
   it('create the swarm that a standby copy needs', async () => {
     const update = ['volume', 'update', '--copies', '2', 'files']
-    await followAdvice(manager, await readRefusal(manager, ...update), 'standbys.ts: swarm init', {
-      add: ['--dispatcher-heartbeat', '1s'],
-    })
+    await followAdvice(manager, await readRefusal(manager, ...update), 'standbys.ts: swarm init')
     await joinSwarm(worker, manager)
     await manager.skep(...update)
     await manager.skep('volume', 'update', '--copies', '1', 'files')

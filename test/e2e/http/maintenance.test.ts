@@ -43,6 +43,7 @@ describe('the maintenance page on two managers', function () {
     lab = await startSwarm({ hosts: 2, managers: 2 })
     leader = lab.host(1)
     follower = lab.host(2)
+    await leader.skep('swarm', 'update', '--dispatcher-heartbeat', '5s')
     await deploy('shop.internal')
     for (const host of lab.hosts) await waitForRoute(lab, host, url)
   })
@@ -96,8 +97,9 @@ describe('the maintenance page on two managers', function () {
     await powerCut(lab, leader)
     await expectPage(follower)
     await leader.startDaemon()
-    await allWell(follower, 90_000)
     await expectPage(leader)
+    // Right after the election, the nodes still have the states from before the power cut.
+    await allWell(follower, 90_000)
   })
 
   it('ends, and then answers only while no task is ready', async () => {

@@ -55,7 +55,7 @@ describe('the advice in a swarm with three managers', function () {
   after(() => lab?.close())
 
   it('joins the hosts, and adds a third manager', async () => {
-    const printed = await said(first, 'swarm init --dispatcher-heartbeat 1s')
+    const printed = await said(first, 'swarm init')
     for (const host of lab.hosts.slice(1)) await followAdvice(host, printed, 'swarm/noun.ts: swarm join --token')
     await eventually('h2 is promoted', () => first.skep('node', 'promote', 'h2'))
     const finding = await waitForFinding(first, /two managers/)
@@ -106,6 +106,8 @@ describe('the advice in a swarm with three managers', function () {
   })
 
   it("corrects a worker's address for overlay networks, whether no node reaches it or its host has lost it", async () => {
+    // From here on, the tests wait for nodes to be missed.
+    await said(first, 'swarm update --dispatcher-heartbeat 1s')
     const ip = (command: string): Promise<string> => worker.runOk('ip', command.split(' '))
     const useWrongAddress = (): Promise<string> => said(worker, `swarm join --data-path-addr 10.99.0.4 ${first.ipv4}`)
     for (const command of [
