@@ -7,8 +7,11 @@ import { environment } from '../lab/lab-host.js'
 import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
 import { diskFolder, waitFor, type Guest } from './guest.js'
 
-/** The flags of `swarm init` for a guest, which has two interfaces, and whose clock is slow while it is busy. */
-export const guestInitFlags = ['--advertise-addr=eth1', '--dispatcher-heartbeat=1m']
+/**
+ * The flags of `swarm init` for a guest, which has two interfaces. While a guest installs a package, its clock falls
+ * minutes behind the clock of an idle manager, which must not take it for down.
+ */
+export const guestInitFlags = ['--advertise-addr=eth1', '--dispatcher-heartbeat=5m']
 
 /** A user's computer without contexts, whose ssh knows the guests by their names. */
 export class Laptop {
