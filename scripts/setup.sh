@@ -5,7 +5,7 @@
 #   scripts/setup.sh --demo     also what the demo needs, with the shop's images from Debian 13's packages
 #   scripts/setup.sh --test     also what `npm test` needs
 #   scripts/setup.sh --long     also what the long tests need: Chromium, Docker's engine, clustered software and programs from other sources
-#   scripts/setup.sh --host     also what the tests on Debian hosts need: QEMU and mmdebstrap
+#   scripts/setup.sh --host     also what the tests on Debian hosts need: QEMU, mmdebstrap and the shop's images
 #   scripts/setup.sh --bench    also what the benchmarks need: iperf3, wrk, Chromium, Patroni and programs from other sources
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
 #   scripts/setup.sh --nomad    --bench and --peer, and Nomad from conda-forge. Its licence, the BUSL, is not open source
@@ -33,7 +33,7 @@ for arg in "$@"; do
     --demo) with_lab=1; with_demo=1 ;;
     --test) with_lab=1; with_test=1 ;;
     --long) with_lab=1; with_test=1; with_long=1; with_peer=1 ;;
-    --host) with_lab=1; with_host=1 ;;
+    --host) with_lab=1; with_demo=1; with_host=1 ;;
     --bench) with_lab=1; with_test=1; with_bench=1 ;;
     --peer) with_peer=1 ;;
     --nomad|--kubernetes) with_lab=1; with_test=1; with_bench=1; with_peer=1; orchestrators+=("${arg#--}") ;;
