@@ -102,7 +102,7 @@ export class ArchiveFiles implements AsyncDisposable {
           case TarType.character:
           case TarType.block:
           case TarType.fifo:
-            throw new TarError(`${quoteEntryName(entry.name)} is a device or a pipe, which no image archive contains`)
+            throw new TarError(`${quoteEntryName(entry.name)} is a device or a pipe, which no image archive holds`)
         }
       }
       await reader.drain()

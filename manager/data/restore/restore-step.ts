@@ -40,7 +40,7 @@ export function prepareRestoredSwarm(
     ...describeDirectories(tx),
     ...describeOwnImages(services),
     ...describeShippedPaths(services),
-    `Schedules are paused: ${scheduleHoldText}; ${scheduleHoldRemedy}.`,
+    `Schedules are held: ${scheduleHoldText}; ${scheduleHoldRemedy}.`,
   ]
 }
 

@@ -16,7 +16,7 @@ export function manPages(
   const whole: ManualEntry = {
     path: 'skep',
     usage: 'skep [OPTIONS] COMMAND',
-    summary: 'containers on one host, services in a swarm',
+    summary: 'containers on one host, services on a cluster',
     details: undefined,
     spellings: [],
     options: globals,

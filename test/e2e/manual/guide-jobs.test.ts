@@ -1,3 +1,3 @@
 import { describeGuide } from './describe-guide.js'
 
-describeGuide('docs/guides/jobs.md', { hosts: 1 })
+describeGuide('docs/guides/jobs.md')

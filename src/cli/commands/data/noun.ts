@@ -36,17 +36,19 @@ function clientOf({ api }: Context, kind: Kind) {
 }
 
 function dataNoun(kind: Kind): Noun {
+  const title = kind.replace(/^./, (letter) => letter.toUpperCase())
   const NAME = kind.toUpperCase()
   const create = verb({
     name: 'create',
-    summary: `Store a file, or standard input, as a ${kind}`,
+    summary:
+      kind === 'secret' ? 'Create a secret from a file or STDIN as content' : 'Create a config from a file or STDIN',
     usage: kind === 'secret' ? 'SECRET [file|-]' : 'CONFIG file|-',
     minArgs: kind === 'secret' ? 1 : 2,
     maxArgs: 2,
     flags: {
-      label: flag.list(`Put the label KEY=VALUE on the ${kind}`, { short: 'l' }),
-      'template-driver': flag.string('Expand the content as a template for each task ("golang")'),
-      ...(kind === 'secret' && { driver: flag.string('Plugin that supplies the value', { short: 'd' }) }),
+      label: flag.list(`${title} labels`, { short: 'l' }),
+      'template-driver': flag.string('Template driver'),
+      ...(kind === 'secret' && { driver: flag.string('Secret driver', { short: 'd' }) }),
     },
     async run({ context, args: [name = '', file], flags }) {
       const driver = 'driver' in flags && typeof flags.driver === 'string' ? flags.driver : undefined
@@ -63,13 +65,13 @@ function dataNoun(kind: Kind): Noun {
   })
   const inspect = verb({
     name: 'inspect',
-    summary: `Print the details of ${kind}s`,
+    summary: `Display detailed information on one or more ${kind}s`,
     usage: `${NAME} [${NAME}...]`,
     minArgs: 1,
     maxArgs: Infinity,
     flags: {
       format: flag.string(inspectFormatHelp, { short: 'f' }),
-      pretty: flag.bool('Print a readable summary instead of JSON'),
+      pretty: flag.bool('Print the information in a human friendly format'),
     },
     async run({ context, args, flags }) {
       if (flags.pretty && flags.format !== undefined)
@@ -84,7 +86,7 @@ function dataNoun(kind: Kind): Noun {
   const ls = verb({
     name: 'ls',
     aliases: ['list'],
-    summary: `Show the swarm's ${kind}s with their ages`,
+    summary: `List ${kind}s`,
     flags: listFlags,
     async run({ context, flags }) {
       const objects: (Secret | Config)[] = await clientOf(context, kind).list(filterValues(flags.filter))
@@ -100,7 +102,7 @@ function dataNoun(kind: Kind): Noun {
   const rm = verb({
     name: 'rm',
     aliases: ['remove'],
-    summary: `Delete ${kind}s that no service uses`,
+    summary: `Remove one or more ${kind}s`,
     usage: `${NAME} [${NAME}...]`,
     minArgs: 1,
     maxArgs: Infinity,
@@ -111,8 +113,7 @@ function dataNoun(kind: Kind): Noun {
         return ref
       }),
   })
-  const contents = kind === 'secret' ? 'passwords and keys' : 'configuration files'
-  return noun(kind, `Store ${contents} for services`, [create, inspect, ls, rm, updateVerb(kind)])
+  return noun(kind, `Manage Swarm ${kind}s`, [create, inspect, ls, rm, updateVerb(kind)])
 }
 
 /** Not in Docker: a new content for the same name. */
@@ -124,11 +125,11 @@ function updateVerb(kind: Kind) {
     minArgs: 1,
     maxArgs: 2,
     flags: {
-      detach: flag.bool('Return at once, while the services are updated in the background', { short: 'd' }),
+      detach: flag.bool('Exit immediately instead of waiting for the services to converge', { short: 'd' }),
       'drop-old': flag.bool('Drop all earlier content, so that no rollback brings it back (needs no file)'),
       ...planFlags,
       ...waitFlags,
-      quiet: flag.bool('Show no progress', { short: 'q' }),
+      quiet: flag.bool('Suppress progress output', { short: 'q' }),
     },
     async run({ context, args: [ref = '', file], flags }) {
       const dropsOld = flags['drop-old']

@@ -18,14 +18,16 @@ import { verify } from './verify.js'
 export const push = verb({
   name: 'push',
   topLevel: 'push',
-  summary: 'Send an image from this host to its registry',
+  summary: 'Upload an image to a registry',
   usage: 'NAME[:TAG]',
   minArgs: 1,
   flags: {
-    'all-tags': flag.bool('Send every tag of the repository that this host has', { short: 'a' }),
+    'all-tags': flag.bool('Push all tags of an image to the repository', { short: 'a' }),
     'disable-content-trust': flag.bool('Skip image signing', { default: true }),
-    platform: flag.string(`Send only this platform, such as "linux/arm64", without the image's index`),
-    quiet: flag.bool('Show no progress', { short: 'q' }),
+    platform: flag.string(
+      'Push a platform-specific manifest as a single-platform image to the registry ("os[/arch[/variant]]")',
+    ),
+    quiet: flag.bool('Suppress verbose output', { short: 'q' }),
   },
   async run({ context, args: [reference = ''], flags }) {
     const { name, tag, digest } = namedReference(reference)
@@ -45,13 +47,15 @@ export const push = verb({
 
 const inspect = verb({
   name: 'inspect',
-  summary: 'Print the full details of images',
+  summary: 'Display detailed information on one or more images',
   usage: 'IMAGE [IMAGE...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
     format: flag.string(inspectFormatHelp, { short: 'f' }),
-    platform: flag.string('Which platform of the image, such as "linux/arm64"'),
+    platform: flag.string(
+      'Inspect a specific platform of the multi-platform image. Formatted as "os[/arch[/variant]]" (e.g., "linux/amd64")',
+    ),
   },
   run: ({ context, args, flags: { platform, ...flags } }) =>
     inspectEach(
@@ -66,14 +70,17 @@ const rm = verb({
   name: 'rm',
   aliases: ['remove'],
   topLevel: 'rmi',
-  summary: 'Take tags off images, and delete images that have none left',
+  summary: 'Remove one or more images',
   usage: 'IMAGE [IMAGE...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
-    force: flag.bool('Remove it even if it has several tags, or a stopped container uses it', { short: 'f' }),
-    'no-prune': flag.bool('Keep the untagged images that it was built on'),
-    platform: flag.list('Delete just this platform of the image, such as "linux/arm64"', { valueName: 'strings' }),
+    force: flag.bool('Force removal of the image', { short: 'f' }),
+    'no-prune': flag.bool('Do not delete untagged parents'),
+    platform: flag.list(
+      'Remove only the given platform variant. Formatted as "os[/arch[/variant]]" (e.g., "linux/amd64")',
+      { valueName: 'strings' },
+    ),
   },
   run: ({ context, args, flags }) =>
     forEachArgument(
@@ -95,7 +102,7 @@ const rm = verb({
 const tag = verb({
   name: 'tag',
   topLevel: 'tag',
-  summary: 'Give an image another name',
+  summary: 'Create a tag TARGET_IMAGE that refers to SOURCE_IMAGE',
   usage: 'SOURCE_IMAGE[:TAG] TARGET_IMAGE[:TAG]',
   minArgs: 2,
   flags: {},
@@ -108,14 +115,14 @@ const tag = verb({
 const pull = verb({
   name: 'pull',
   topLevel: 'pull',
-  summary: 'Fetch an image from its registry to this host',
+  summary: 'Download an image from a registry',
   usage: 'NAME[:TAG|@DIGEST]',
   minArgs: 1,
   flags: {
-    'all-tags': flag.bool('Fetch every tag that the repository has', { short: 'a' }),
+    'all-tags': flag.bool('Download all tagged images in the repository', { short: 'a' }),
     'disable-content-trust': flag.bool('Skip image verification', { default: true }),
-    platform: flag.string('Platform of the image, such as "linux/arm64"'),
-    quiet: flag.bool('Show no progress', { short: 'q' }),
+    platform: flag.string('Set platform if server is multi-platform capable'),
+    quiet: flag.bool('Suppress verbose output', { short: 'q' }),
   },
   async run({ context, args: [reference = ''], flags }) {
     const { name, tag: wanted, digest } = namedReference(reference)
@@ -129,10 +136,10 @@ const pull = verb({
 
 const prune = verb({
   name: 'prune',
-  summary: 'Delete untagged images that nothing uses',
+  summary: 'Remove unused images',
   flags: {
-    ...pruneFlags('until=24h'),
-    all: flag.bool('Delete tagged images too, if nothing uses them', { short: 'a' }),
+    ...pruneFlags('until=<timestamp>'),
+    all: flag.bool('Remove all unused images, not just dangling ones', { short: 'a' }),
   },
   async run({ context, flags }) {
     const question = flags.all
@@ -153,7 +160,7 @@ const prune = verb({
   },
 })
 
-export const image = noun('image', 'Build, transfer, check and delete images', [
+export const image = noun('image', 'Manage images', [
   build,
   history,
   importVerb,

@@ -44,7 +44,7 @@ const listing: Listing<Row> = {
 export const ls = verb({
   name: 'ls',
   aliases: ['list'],
-  summary: 'Show every node with its state',
+  summary: 'List nodes in the swarm',
   flags: listFlags,
   async run({ context, flags }) {
     const [nodes, info] = await Promise.all([

@@ -11,7 +11,7 @@ import { writeOutput } from '../../streams/write-all.js'
 
 export const logs = verb({
   name: 'logs',
-  summary: 'Print what services or tasks have logged',
+  summary: 'Fetch the logs of services or tasks',
   usage: 'SERVICE|TASK [SERVICE|TASK...]',
   minArgs: 1,
   maxArgs: Infinity,

@@ -24,7 +24,7 @@ import { usageVerb } from '../../usage/usage-verb.js'
 
 const ps = verb({
   name: 'ps',
-  summary: 'Show where the tasks of services run, and why earlier ones ended',
+  summary: 'List the tasks of one or more services',
   usage: 'SERVICE [SERVICE...]',
   minArgs: 1,
   maxArgs: Infinity,
@@ -74,7 +74,7 @@ async function printMoves({ api, stderr }: Context, services: readonly SwarmServ
 const rm = verb({
   name: 'rm',
   aliases: ['remove'],
-  summary: 'Delete services and stop their tasks',
+  summary: 'Remove one or more services',
   usage: 'SERVICE [SERVICE...]',
   minArgs: 1,
   maxArgs: Infinity,
@@ -86,7 +86,7 @@ const rm = verb({
     }),
 })
 
-export const service = noun('service', 'Run, scale, update and examine services', [
+export const service = noun('service', 'Manage Swarm services', [
   create,
   exec,
   inspect,

@@ -8,12 +8,12 @@ import type { Context } from '../../context.js'
 
 export const prune = verb({
   name: 'prune',
-  summary: 'Delete stopped containers, and the networks, images and build cache that nothing uses',
+  summary: 'Remove unused data',
   flags: {
-    ...pruneFlags('label=KEY=VALUE'),
+    ...pruneFlags('label=<key>=<value>'),
     ...allNodesFlag,
-    all: flag.bool('Delete tagged images too, if nothing uses them', { short: 'a' }),
-    volumes: flag.bool('Delete unused anonymous volumes too, with their data'),
+    all: flag.bool('Remove all unused images not just dangling ones', { short: 'a' }),
+    volumes: flag.bool('Prune anonymous volumes'),
   },
   async run({ context, flags }) {
     const goes = [

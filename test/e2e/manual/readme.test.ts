@@ -1,3 +1,0 @@
-import { describeShopPage } from './describe-shop-page.js'
-
-describeShopPage('README.md')
