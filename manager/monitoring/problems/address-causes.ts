@@ -3,7 +3,8 @@ import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 import type { ReadTx } from '../../store/store.js'
 import type { JudgedFault } from './causes.js'
 
-const effectsOnDataPath: readonly ProblemCode[] = ['node-impaired', 'tunnel-down', 'port-blocked']
+/** These problems blame a firewall, which is wrong while the host's own address is missing. */
+export const effectsOnDataPath: readonly ProblemCode[] = ['node-impaired', 'tunnel-down', 'port-blocked']
 const effectsOnManagement: readonly ProblemCode[] = ['node-down', 'manager-unreachable', 'api-port-failed']
 
 /**

@@ -1,5 +1,5 @@
+import { effectsOnDataPath } from '#manager/monitoring/problems/address-causes.js'
 import { addressUse, type Finding } from '#model/monitoring/doctor-report.js'
-import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 import type { MissingAddress } from '#node/address-changes.js'
 import { problem, withCode } from './finding.js'
 
@@ -24,14 +24,11 @@ export function remedyByAddress(missing: readonly MissingAddress[]): string | un
   return one && `Bring the address ${one.address} of this host back. The node then reconnects by itself.`
 }
 
-/** These findings blame a firewall, which is wrong while the host's own address is missing. */
-const effectsOfMissingAddress: readonly ProblemCode[] = ['tunnel-down', 'port-blocked']
-
 /** Replaces remedies that would not help. A host that is cut off has no manager to review its findings. */
 export function blameMissingAddress(findings: readonly Finding[]): Finding[] {
   const isMissing = findings.some(({ Code }) => Code === 'address-missing')
   return findings.map((finding) =>
-    isMissing && effectsOfMissingAddress.some((code) => code === finding.Code)
+    isMissing && effectsOnDataPath.some((code) => code === finding.Code)
       ? { ...finding, Remedy: 'Bring the missing address of this host back first.' }
       : finding,
   )

@@ -30,14 +30,8 @@ const restPeriodMs = 1_000
 const growthCheckPeriodMs = 50
 /** The period for logs that the policy rotates, which are many, and have large files. */
 const policyCheckPeriodMs = 500
-/** More frequent rotation would cost more than the disk space it saves. */
-const checkDelayMinMs = 5
 /** How long a log grows after a rest, before its rate is measured. */
 const firstCheckDelayMs = 25
-/** A file is rotated this long before it is full, because the supervisor goes on writing until it has opened the next. */
-const rotateAheadMs = 10
-/** Room is made for the growth of this time, because a check may be late, and deleting a file takes a while. */
-const deleteAheadMs = 50
 /** How long a log must be quiet before full files are compressed. */
 const compressAfterIdleMs = 2_000
 /** The default buffer of `mode=non-blocking`: Docker's ring buffer. */
@@ -295,7 +289,7 @@ export class ContainerLogs {
     const known = this.of(container)
     const { segments } = known
     const limit = this.limitOf(container)
-    if (limit === undefined || !container.isUp || segments.currentBytes <= fullBytesOf(known, limit)) return
+    if (limit === undefined || !container.isUp || segments.currentBytes <= known.rate.fullBytes(limit)) return
     known.rotatedMs = this.deps.clock.monotonicMs()
     known.bytes = 0
     segments.rotate()
@@ -373,15 +367,15 @@ export class ContainerLogs {
     const grewBytes = bytes - known.bytes
     known.rate.add(grewBytes, nowMs)
     known.bytes = bytes
-    const isFull = bytes > fullBytesOf(known, limit)
+    const isFull = bytes > known.rate.fullBytes(limit)
     const logFailure = (err: unknown): void =>
       this.deps.log.warn('cannot rotate a log', { container: container.id, err })
     if (isFull) this.rotate(container).catch(logFailure)
     else if (nowMs - known.rotatedMs > compressAfterIdleMs) segments.compress().catch(logFailure)
     const periodMs = segments.limits === policyLimits ? policyCheckPeriodMs : growthCheckPeriodMs
     if (grewBytes !== 0 || isFull) {
-      segments.makeRoom(Math.min(limit, known.rate.bytesPerMs * deleteAheadMs))
-      this.scheduleCheck(container, delayUntilFull(known, limit, periodMs))
+      segments.makeRoom(known.rate.comingBytes(limit))
+      this.scheduleCheck(container, known.rate.delayUntilFull(known.bytes, limit, periodMs))
     } else if (!segments.mayCompress) this.watchGrowth(container, known, limit)
     if (!known.watch && !this.timers.has(container.id)) this.scheduleRound(pollPeriodMs)
   }
@@ -398,7 +392,7 @@ export class ContainerLogs {
     const checkSoon = (): void => {
       // The time of rest would hide the rate of a flood that begins now.
       known.rate.add(0, this.deps.clock.monotonicMs())
-      this.scheduleCheck(container, delayUntilFull(known, limit, firstCheckDelayMs))
+      this.scheduleCheck(container, known.rate.delayUntilFull(known.bytes, limit, firstCheckDelayMs))
     }
     const watch = onGrowth(known.segments.path, () => {
       delete known.watch
@@ -436,16 +430,6 @@ export class ContainerLogs {
     }
     return known
   }
-}
-
-/** The size above which the current file is rotated. */
-function fullBytesOf({ rate }: KnownLog, limit: number): number {
-  return limit - Math.min(limit / 4, Math.floor(rate.bytesPerMs * rotateAheadMs))
-}
-
-function delayUntilFull(known: KnownLog, limit: number, delayMaxMs: number): number {
-  const leftBytes = Math.max(1, fullBytesOf(known, limit) - known.bytes)
-  return Math.max(checkDelayMinMs, Math.min(delayMaxMs, leftBytes / known.rate.bytesPerMs))
 }
 
 function takeBegun(known: KnownLog): LogTarget | undefined {
