@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `npm run demo`: starts a swarm of three hosts on this machine and a service on a network, and updates it.
+# `npm run demo`: follows the tutorial with examples/shop, on two hosts on this machine.
 #   npm run demo                install missing programs, start the demo, leave it running
 #   npm run demo -- env h1      print how to connect skep or docker to one of its hosts
 #   npm run demo -- down        remove everything again

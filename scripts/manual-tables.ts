@@ -13,6 +13,7 @@ import { unsupportedSettings } from '#daemon/unsupported-settings.js'
 import { describePackages, hostPrograms, type HostProgram } from '#model/hosts/host-programs.js'
 import { findVersionName, hostVersions, type HostVersion } from '#model/hosts/host-versions.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
+import { familyByCheck, problemFamilies } from '#model/monitoring/problem-families.js'
 import { shownLabel } from '#model/settings/advice.js'
 import { ownLabels } from '#model/settings/own-labels.js'
 import type { DeclaredLabel } from '#model/settings/setting.js'
@@ -36,7 +37,7 @@ export const pageUpdates: Readonly<Record<string, Update>> = {
   'docs/reference/configuration.md': replaceTable(unsupportedSettingsTable),
   'docs/reference/labels.md': replaceTable(labelsTable),
   'docs/reference/metrics.md': replaceTable(metricsTable),
-  'docs/reference/problems.md': replaceTable(problemsTable),
+  'docs/reference/problems.md': replaceTable(problemTables),
 }
 
 function replaceTable(update: Update): Update {
@@ -73,13 +74,14 @@ function routesTable(previous: string): string {
   return formatReleaseTable(['route', 'description'], rows, previous)
 }
 
-function problemsTable(): string {
-  const rows = Object.entries(problemCodes).map(([code, { meaning, remedy }]) => [
-    `\`${code}\``,
-    meaning,
-    remedy.replaceAll('"', '`'),
-  ])
-  return formatTable(['code', 'meaning', 'remedy'], rows)
+function problemTables(): string {
+  const sections = Object.keys(problemFamilies).map((family) => {
+    const rows = Object.entries(problemCodes)
+      .filter(([, { check }]) => familyByCheck[check] === family)
+      .map(([code, { check, meaning, remedy }]) => [`\`${code}\``, check, meaning, remedy.replaceAll('"', '`')])
+    return `### ${family}\n\n${formatTable(['code', "doctor's check", 'meaning', 'remedy'], rows)}`
+  })
+  return sections.join('\n')
 }
 
 function labelsTable(): string {

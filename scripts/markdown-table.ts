@@ -26,5 +26,5 @@ export function formatReleaseTable(header: Row, rows: readonly Row[], previous: 
   return formatTable([...header, 'since'], completed)
 }
 
-/** The table that follows a comment which begins with `npm run docs`. */
-export const generatedTable = /(?<=^<!-- `npm run docs` .*-->\n\n)(?:\|.*\n)+/m
+/** The table that follows a comment which begins with `npm run docs`, or several tables with a heading each. */
+export const generatedTable = /(?<=^<!-- `npm run docs` .*-->\n\n)(?:(?:\|.*\n)+|(?:\n?### .*\n\n(?:\|.*\n)+)+)/m

@@ -2,10 +2,10 @@
 # Installs the programs that skep needs on this machine, and builds it. Running it again installs only what is missing.
 #
 #   scripts/setup.sh            what skepd itself needs, the npm packages, the build
-#   scripts/setup.sh --demo     also what the demo needs
+#   scripts/setup.sh --demo     also what the demo needs, with the shop's images from Debian 13's packages
 #   scripts/setup.sh --test     also what `npm test` needs
 #   scripts/setup.sh --long     also what the long tests need: Chromium, Docker's engine, clustered software and programs from other sources
-#   scripts/setup.sh --host     also what the tests on Debian hosts need: QEMU and mmdebstrap
+#   scripts/setup.sh --host     also what the tests on Debian hosts need: QEMU, mmdebstrap and the shop's images
 #   scripts/setup.sh --bench    also what the benchmarks need: iperf3, wrk, Chromium, Patroni and programs from other sources
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
 #   scripts/setup.sh --nomad    --bench and --peer, and Nomad from conda-forge. Its licence, the BUSL, is not open source
@@ -20,6 +20,7 @@ cd "$(dirname "$0")/.."
 say() { printf '==> %s\n' "$*"; }
 fail() { printf 'setup: %s\n' "$*" >&2; exit 1; }
 
+with_lab=0
 with_demo=0
 with_test=0
 with_long=0
@@ -29,13 +30,13 @@ with_peer=0
 orchestrators=()
 for arg in "$@"; do
   case "$arg" in
-    --demo) with_demo=1 ;;
-    --test) with_demo=1; with_test=1 ;;
-    --long) with_demo=1; with_test=1; with_long=1; with_peer=1 ;;
-    --host) with_demo=1; with_host=1 ;;
-    --bench) with_demo=1; with_test=1; with_bench=1 ;;
+    --demo) with_lab=1; with_demo=1 ;;
+    --test) with_lab=1; with_test=1 ;;
+    --long) with_lab=1; with_test=1; with_long=1; with_peer=1 ;;
+    --host) with_lab=1; with_demo=1; with_host=1 ;;
+    --bench) with_lab=1; with_test=1; with_bench=1 ;;
     --peer) with_peer=1 ;;
-    --nomad|--kubernetes) with_demo=1; with_test=1; with_bench=1; with_peer=1; orchestrators+=("${arg#--}") ;;
+    --nomad|--kubernetes) with_lab=1; with_test=1; with_bench=1; with_peer=1; orchestrators+=("${arg#--}") ;;
     *) fail "unknown option '$arg' (known: --demo, --test, --long, --host, --bench, --peer, --nomad, --kubernetes)" ;;
   esac
 done
@@ -69,9 +70,14 @@ need_for_skepd() {
 each_missing_program need_for_skepd
 # For encrypted overlay networks on kernels without WireGuard. Other kernels do not need it.
 if command -v apt-get >/dev/null 2>&1; then need wireguard-go wireguard-go; fi
-if [ $with_demo = 1 ]; then
+if [ $with_lab = 1 ]; then
   need busybox busybox
   need curl curl
+fi
+if [ $with_demo = 1 ]; then
+  has_file apt-get || fail "the demo needs Debian or Ubuntu, because it makes its images with apt-get. docs/tutorial.md has the same steps for a real server"
+  # Ubuntu lacks the keys with which Debian signs its packages.
+  need debian-archive-keyring '/usr/share/keyrings/debian-archive-keyring.*'
 fi
 if [ $with_test = 1 ]; then
   need bzip2 bzip2
@@ -136,6 +142,8 @@ if [ $with_host = 1 ]; then
   need mmdebstrap mmdebstrap
   need debian-archive-keyring '/usr/share/keyrings/debian-archive-keyring.*'
   need e2fsprogs mkfs.ext4
+  need postgresql '/usr/lib/postgresql/*/bin/postgres'
+  need redis-server redis-server
 fi
 if [ $with_bench = 1 ]; then
   need iperf3 iperf3
@@ -164,7 +172,7 @@ elif [ ${#missing[@]} -gt 0 ]; then
     made_policy=0
   else
     fail "missing: ${missing[*]} (Debian's names). Install them and run this again.
-What skepd needs, with busybox and curl for the demo:
+What skepd needs, with busybox and curl for the tests:
   Fedora, RHEL:  dnf install $(node scripts/host-programs.mjs fedora) busybox curl
   openSUSE:      zypper install $(node scripts/host-programs.mjs suse) busybox curl
   Arch:          pacman -S $(node scripts/host-programs.mjs arch) busybox curl
@@ -192,6 +200,12 @@ fi
 
 if [ $with_long = 1 ] || [ $with_bench = 1 ]; then bash scripts/setup-other-sources.sh "${orchestrators[@]}"; fi
 
+# The images are made while npm installs and builds.
+if [ $with_demo = 1 ]; then
+  bash scripts/fetch-application-images.sh .cache/application-images python postgres redis &
+  images_job=$!
+fi
+
 if [ ! -e node_modules/.package-lock.json ] || ! cmp -s package-lock.json .cache/package-lock.installed 2>/dev/null; then
   say "installing npm packages: up to a minute"
   mkdir -p .cache
@@ -203,3 +217,7 @@ if [ ! -e node_modules/.package-lock.json ] || ! cmp -s package-lock.json .cache
 fi
 
 node scripts/ensure-built.mjs
+
+if [ $with_demo = 1 ]; then
+  wait $images_job || fail "cannot make the demo's images. Check that this machine reaches a Debian mirror, by default deb.debian.org"
+fi

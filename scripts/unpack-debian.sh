@@ -15,6 +15,7 @@ trap 'rm -rf "$work"' EXIT
 # apt downloads as a user of its own.
 chmod 755 "$work"
 mkdir -p "$work"/{lists,archives}/partial "$directory"
+[ "$(id -u)" != 0 ] || chown _apt "$work/archives/partial"
 echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg target=Packages] ${mirror:-http://deb.debian.org/debian} $suite main" >"$work/sources.list"
 touch "$work/status"
 cat >"$work/apt.conf" <<END
@@ -27,8 +28,8 @@ Dir::Cache::pkgcache "pkgcache.bin";
 #clear APT::Update;
 END
 apt-get -c "$work/apt.conf" -qq --error-on=any update
-apt-get -c "$work/apt.conf" -qq install --download-only --no-install-recommends "$@" >/dev/null
-shopt -s nullglob
-for name in "${@/%/_}" lib zlib; do
-  for package in "$work/archives/$name"*.deb; do dpkg-deb -x "$package" "$directory"; done
-done
+# Of the dependencies, only libraries are needed. LLVM and Z3 are very large, and serve only PostgreSQL's optional JIT.
+libraries=$(apt-get -c "$work/apt.conf" --simulate install --no-install-recommends "$@" |
+  awk '$1 == "Inst" && $2 ~ /^z?lib/ && $2 !~ /^lib(llvm|z3)/ { print $2 }')
+(cd "$work/archives/partial" && apt-get -c "$work/apt.conf" -qq download "$@" $libraries)
+for package in "$work"/archives/partial/*.deb; do dpkg-deb -x "$package" "$directory"; done

@@ -33,12 +33,12 @@ export async function mountVolumes(
   const mounted: MountedSource[] = []
   for (const { source, target, readOnly } of clusterMounts(task)) {
     const chosen = task.volumes?.attachments.find((one) => one.source === source && one.target === target)
-    if (!chosen || !volumes) throw new TaskError(`the managers chose no cluster volume for ${source}`)
+    if (!chosen || !volumes) throw new TaskError(`the managers chose no CSI volume for ${source}`)
     try {
       mounted.push({ source, target, ...(await unlessAborted(volumes.mount(chosen.id, readOnly), signal)) })
     } catch (thrown) {
       signal.throwIfAborted()
-      const reason = `cluster volume ${source}: ${messageOf(thrown)}`
+      const reason = `CSI volume ${source}: ${messageOf(thrown)}`
       throw temporary.includes(kindOf(thrown)) ? new TemporaryError(reason) : new TaskError(reason)
     }
   }

@@ -24,5 +24,5 @@ export function requireUnkeptPorts(task: Task, holders: PortHolders | undefined)
       `port ${away.name} is kept for a stopped container or systemd service of this host: remove or disable that, or publish another port`,
     )
   const gone = held.find(({ state }) => state === 'gone')
-  if (gone) throw new TemporaryError(`port ${gone.name} is kept for a moment, in case its last holder takes it again`)
+  if (gone) throw new TemporaryError(`port ${gone.name} is kept for a moment, in case its last owner takes it again`)
 }

@@ -41,7 +41,8 @@ export const protocolInKey = (key: string): Protocol => key.split(':')[2] as Pro
 
 /**
  * The first backend keeps its connections. The second opens one for each request: a task may close a kept connection
- * just as a request is sent, and a POST cannot be sent again.
+ * just as a request is sent, and a POST cannot be sent again. That doubles the CPU time of a POST, but no idle time is
+ * short enough to be safe: a server that reloads or replaces a worker closes connections that it has just answered on.
  */
 export const backendNames = (slot: number): [kept: string, fresh: string] => [`k${slot}`, `f${slot}`]
 

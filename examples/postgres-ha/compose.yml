@@ -38,13 +38,7 @@ services:
     networks: [etcd] # etcd has no password, so only Patroni may reach it.
 
 volumes:
-  db:
-    name: "{{.Service.Name}}-{{.Task.Slot}}"
-    labels:
-      skep.backup.schedule: "30 2 * * *"
-      skep.backup.to: /mnt/backups/pg
-      skep.backup.secret: pg_restic
-      skep.backup.keep: "14"
+  db: {name: "{{.Service.Name}}-{{.Task.Slot}}"}
   etcd: {name: "{{.Service.Name}}-{{.Task.Slot}}"}
 networks: {etcd: {}}
 configs:

@@ -5,8 +5,8 @@ services:
     image: shop-app
     restart: unless-stopped
     env_file: .env
-    ports: ["8000:8000"]
-    x-http: shop.localhost=8000
+    ports: ["127.0.0.1:8000:8000"]
+    x-http: ${DOMAIN}=8000
     volumes: ["uploads:/app/uploads"]
     depends_on:
       migrate: {condition: service_completed_successfully}
@@ -40,6 +40,7 @@ services:
       test: pg_isready -h 127.0.0.1 -U shop
       interval: 5s
       start_period: 1m
+    x-backup-check: pg_dump -U shop >/dev/null
 
   redis:
     image: redis:7

@@ -298,5 +298,5 @@ function checkUnused(tx: ReadTx, kind: 'secret' | 'config', id: string, name: st
     )
   }
   const [volume] = kind === 'secret' ? volumesWithSecret(tx, new Set(ids)) : []
-  if (volume) throw invalid(`secret '${name}' is in use by the cluster volume ${volume.name}`)
+  if (volume) throw invalid(`secret '${name}' is in use by the CSI volume ${volume.name}`)
 }

@@ -76,7 +76,7 @@ export async function warnOfHeldPorts(
     [...newPorts].map(([spec, ports]) => {
       const ofMesh = new Set(heldAmong(ports).map((one) => describePublished(spec.name, one, isAdmin)))
       const ofProxy = spec === routed ? describeRoutes(heldAmong(claimsOfProxy(settings)), settings, isAdmin) : []
-      return [spec.name, [...ofProxy, ...limited([...ofMesh], `ports of ${spec.name} are held`)]]
+      return [spec.name, [...ofProxy, ...limited([...ofMesh], `ports of ${spec.name} are taken`)]]
     }),
   )
 }
@@ -112,7 +112,7 @@ function describeRoutes(held: readonly HeldOnNode[], settings: HttpSettings, isA
   if (!first) return []
   const { node, claim, holder } = first
   const others = [...new Set(held.filter((one) => one.node !== node).map((one) => nodeName(one.node)))]
-  const rest = others.length > 0 ? ` A port is also held on ${listSome(others)}.` : ''
+  const rest = others.length > 0 ? ` A port is also taken on ${listSome(others)}.` : ''
   const head = `routes do not answer on ${nodeName(node)}, because ${describeOwnership(first, isAdmin)}.${rest}`
   if (!isAdmin) return [`${head} Tell an admin`]
   if (isWebPort(claim.port) && holder.state !== 'gone') return [[head, ...listStepsBehind(holder, settings)].join('\n')]

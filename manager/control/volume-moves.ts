@@ -103,7 +103,7 @@ export class VolumeMoveControl {
       throw conflict(`${others.map(nodeName).join(', ')} each have a volume ${volume}: name the node to move it from`)
     if (only) return only.id
     if (view.byName('volume', volume))
-      throw invalid(`${volume} is a cluster volume, which follows its tasks and is not copied`)
+      throw invalid(`${volume} is a CSI volume, which follows its tasks and is not copied`)
     throw notFound(`no node is known to have a volume ${volume}: check the name, or name the node to move it from`)
   }
 }

@@ -87,7 +87,7 @@ function findSharedUses(tx: ReadTx, service: Service): Map<string, string> {
     else if (order && !readOnly)
       warnings.set(
         `${order} ${name}`,
-        `with start-first, two tasks of ${spec.name} will have the volume ${name} open at the same time. If it holds a database, use --${order}-order stop-first`,
+        `with start-first, two tasks of ${spec.name} will have the volume ${name} open at the same time. If it contains a database, use --${order}-order stop-first`,
       )
   }
   return warnings
@@ -130,7 +130,7 @@ function warnOfDirectories(tx: ReadTx, service: Service): string[] {
     // A directory is known only once a task has written there.
     const wasSaid = previousSpec?.update?.order === UpdateOrder.startFirst && home.meta.version < previousSpecVersion
     if (findStartFirst(spec) !== 'update' || wasSaid) return []
-    return `with start-first, two tasks of ${name} will have ${describeDirectory(home)} open at the same time. If it holds a database, use --update-order stop-first`
+    return `with start-first, two tasks of ${name} will have ${describeDirectory(home)} open at the same time. If it contains a database, use --update-order stop-first`
   })
 }
 

@@ -92,11 +92,11 @@ function validate(spec: VolumeSpec): void {
   if (spec.name === '') throw invalid('meta: name must be provided')
   if (!namePattern.test(spec.name))
     throw invalid(
-      `"${spec.name.slice(0, 200)}" is not a name for a cluster volume: only "[a-zA-Z0-9][a-zA-Z0-9_.-]" are allowed, and 128 characters`,
+      `"${spec.name.slice(0, 200)}" is not a name for a CSI volume: only "[a-zA-Z0-9][a-zA-Z0-9_.-]" are allowed, and 128 characters`,
     )
   // Clients send `local` if their user names none.
   if (spec.driver.name === '' || spec.driver.name === 'local')
-    throw invalid('driver must be specified: cluster volumes need a storage driver (CSI)')
+    throw invalid('driver must be specified: CSI volumes need a storage driver (CSI)')
   validateChoice('volume availability', spec.availability, VolumeAvailability)
   validateWhole('required size', spec.requiredBytes, 0)
   validateWhole('size limit', spec.limitBytes, 0)

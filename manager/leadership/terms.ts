@@ -52,7 +52,7 @@ async function beginTerm(
     try {
       await prepare()
       if (!leads()) return
-      log.info('this manager leads the cluster', { term })
+      log.info('this manager leads the swarm', { term })
       await lead()
       // The term may have ended while the loops of an earlier one were stopping.
       if (leads()) ready()

@@ -156,7 +156,7 @@ export class LogStorage {
       }
     }
     if (failure) throw failure instanceof Error ? failure : new Error(messageOf(failure))
-    throw damageError(`${this.options.dir}/snap holds none of the snapshots that the log needs`)
+    throw damageError(`${this.options.dir}/snap contains none of the snapshots that the log needs`)
   }
 
   /**

@@ -100,7 +100,7 @@ export class MemberChanges {
       const rest = voters.filter((id) => id !== raftId)
       if (rest.length === 0) {
         throw conflict(
-          `can't remove manager ${member.nodeId}: it is the last one, and without it the cluster state is lost; leave the swarm with --force instead`,
+          `can't remove manager ${member.nodeId}: it is the last one, and without it the swarm's state is lost; leave the swarm with --force instead`,
         )
       }
       const reachable = rest.filter((id) => reachability.isReachable(id)).length
@@ -198,6 +198,6 @@ export class MemberChanges {
     if (leadership.isLeader) return
     const leader = leadership.leader()
     const where = leader ? `ask the leader at ${leader.address}` : 'there is no leader now'
-    throw new NotAppliedError(`this manager does not lead the cluster: ${where}`)
+    throw new NotAppliedError(`this manager does not lead the swarm: ${where}`)
   }
 }

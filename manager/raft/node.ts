@@ -484,7 +484,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   }
 
   private endedError(): StatusError {
-    const why = { stopped: 'was stopped', removed: 'was removed from the cluster', lost: 'failed', failed: 'failed' }[
+    const why = { stopped: 'was stopped', removed: 'was removed from the swarm', lost: 'failed', failed: 'failed' }[
       this.ending?.reason ?? 'stopped'
     ]
     return unavailable(

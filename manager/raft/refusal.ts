@@ -16,8 +16,8 @@ export function refusalError(
     case 'notLeader':
       return new NotAppliedError(
         leader
-          ? `this manager does not lead the cluster: ask ${leader.address}`
-          : 'the cluster has no leader: it has lost its quorum, or an election is under way',
+          ? `this manager does not lead the swarm: ask ${leader.address}`
+          : 'the swarm has no leader: it has lost its quorum, or an election is under way',
       )
     case 'transferring':
       return new NotAppliedError('the leadership is being handed over: try again')
@@ -33,7 +33,7 @@ export function refusalError(
     case 'lastVoter':
       return new StatusError(
         'conflict',
-        'this is the last manager: removing it erases the cluster state; leave the swarm with --force instead',
+        'this is the last manager: removing it erases the state of the swarm; leave the swarm with --force instead',
       )
     case 'unknownPeer':
       return new StatusError('notFound', 'no such manager')

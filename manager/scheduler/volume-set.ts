@@ -98,11 +98,11 @@ export class VolumeSet {
         .flatMap((id) => this.volumes.get(id) ?? [])
         .sort((a, b) => this.usersOf(a).size - this.usersOf(b).size)
       let refusal: string | Refusal =
-        group === undefined ? `cluster volume ${source} not found` : `no cluster volume is in the group ${group}`
+        group === undefined ? `CSI volume ${source} not found` : `no CSI volume is in the group ${group}`
       const chosen = candidates.find((volume) => {
         const taken = attachments.some(({ id }) => id === volume.id)
         const why = taken
-          ? `cluster volume ${volume.spec.name} is needed for another mount`
+          ? `CSI volume ${volume.spec.name} is needed for another mount`
           : this.refusal(volume, mount, node)
         if (why !== undefined) refusal = why
         return why === undefined
@@ -116,7 +116,7 @@ export class VolumeSet {
   /** Why a mount cannot have the volume on that node. Undefined if it can. */
   private refusal(volume: Volume, { readOnly }: MountSpec, node: Node): string | Refusal | undefined {
     const { spec, info, pendingDelete, published, problem } = volume
-    const named = `cluster volume ${spec.name}`
+    const named = `CSI volume ${spec.name}`
     if (pendingDelete) return `${named} is being removed`
     if (spec.availability !== 'active') return `${named} is ${spec.availability === 'pause' ? 'paused' : 'drained'}`
     if (!info) return `${named} is not created yet${problem === '' ? '' : `: ${problem}`}`

@@ -71,7 +71,7 @@ export function syncSource(tx: WriteTx, { stack, force, approvedPlan }: SyncRequ
     if (head?.state !== 'waiting') throw conflict(`no change of stack ${stack} waits for approval`)
     if (head.planId !== approvedPlan)
       throw conflict(
-        `the plan that waits is ${head.planId}, and not the approved one. See "skep stack source ${stack}"`,
+        `nothing was approved, because stack ${stack} now waits with another plan, ${head.planId}. Review it with "skep stack source ${stack}"`,
       )
     next.approval = { digest: head.digest, concerns: head.concerns }
   }

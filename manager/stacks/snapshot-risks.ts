@@ -72,7 +72,11 @@ export function findRisk(before: ReadTx, after: ReadTx, stack: string, actor: Ac
     // The version of a deployment whose snapshot has failed has never run.
     return awaitsSnapshot(old) ? old?.previousSpec : old?.spec
   }
-  const reason = versions.map((one) => explainRisk(after, findLastSpec(one), one.next, sources)).find(Boolean)
+  // The order of the members depends on their random ids, and the same change should always give the same reason.
+  const reason = versions
+    .toSorted((a, b) => (a.next.spec.name < b.next.spec.name ? -1 : 1))
+    .map((one) => explainRisk(after, findLastSpec(one), one.next, sources))
+    .find(Boolean)
   if (reason === undefined) return undefined
   return isFirst ? { reason, data, former: former ?? 'forgotten' } : { reason, data }
 }

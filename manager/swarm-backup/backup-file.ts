@@ -70,7 +70,7 @@ export async function readBackup(
         onObject?.(action)
       }
     }
-    if (counts.cluster !== 1) throw invalid('it holds no swarm')
+    if (counts.cluster !== 1) throw invalid('it contains no swarm')
     return { header, summary: summarize(header, counts) }
   } catch (thrown) {
     throw explain(thrown)
@@ -99,7 +99,7 @@ function summarize(header: BackupHeader, counts: Partial<Record<TableName, numbe
 }
 
 function parseHeader(line: string): BackupHeader {
-  if (!line.startsWith(`{"format":"${format}"`)) throw invalid('it holds something else')
+  if (!line.startsWith(`{"format":"${format}"`)) throw invalid('it contains something else')
   const header = JSON.parse(line) as BackupHeader & { formatVersion: number }
   // This release would drop the fields that it does not know.
   if (header.formatVersion !== formatVersion || !isAtLeast(currentRelease, header.release))
@@ -129,7 +129,7 @@ async function readLine(content: AsyncIterator<Uint8Array>): Promise<{ line: str
     const end = start.indexOf('\n')
     if (end >= 0) return { line: start.toString('utf8', 0, end), rest: start.subarray(end + 1) }
   }
-  throw invalid('it holds something else')
+  throw invalid('it contains something else')
 }
 
 /** An error of the source reaches the reader. */

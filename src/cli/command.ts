@@ -213,7 +213,7 @@ function optionsHelp(flags: FlagTable, common: readonly string[]): string {
 /** The help page of a noun. */
 export function nounHelp(path: string, spec: Noun): string {
   const options = spec.flags ? `Options:\n${flagHelp(spec.flags)}\n` : ''
-  return `Usage:  ${path}${spec.flags ? ' [OPTIONS]' : ''} COMMAND\n\n${spec.summary}\n\n${options}Commands:\n${commandList(spec.commands)}\nRun '${path} COMMAND --help' for more information on a command.\n`
+  return `Usage:  ${path}${spec.flags ? ' [OPTIONS]' : ''} COMMAND\n\n${spec.summary}\n\n${options}Commands:\n${commandList(spec.commands)}\nRun '${path} COMMAND --help' to see how a command is used.\n`
 }
 
 /** The aligned list of commands, by name unless they are `ordered` already. */

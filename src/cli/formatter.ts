@@ -26,15 +26,14 @@ export interface Listing<Row> {
 
 /** The help for `--format` of lists and of `inspect`. */
 export const listFormatHelp =
-  "Format output using a custom template:\n'table':            Print output in table format with column headers (default)\n'table TEMPLATE':   Print output in table format using the given Go template\n'json':             Print in JSON format\n'TEMPLATE':         Print output using the given Go template."
-export const inspectFormatHelp =
-  "Format output using a custom template:\n'json':             Print in JSON format\n'TEMPLATE':         Print output using the given Go template."
+  'Print as "table" (default) or "json", or with a Go template for each row. Put "table " before the template for aligned columns with headings'
+export const inspectFormatHelp = 'Print as "json", or with a Go template'
 
 /** The flags of every list. */
 export const listFlags = {
-  filter: flag.list('Filter output based on conditions provided', { short: 'f', valueName: 'filter' }),
+  filter: flag.list('Show only what matches KEY=VALUE', { short: 'f', valueName: 'filter' }),
   format: flag.string(listFormatHelp),
-  quiet: flag.bool('Only display IDs', { short: 'q' }),
+  quiet: flag.bool('Print IDs and nothing else', { short: 'q' }),
 } as const
 
 /** Prints rows according to `--format` and `-q`. Throws `invalid` for a bad template. */

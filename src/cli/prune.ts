@@ -10,8 +10,8 @@ import { escapeInLines } from './terminal-text.js'
 export function pruneFlags(example: string) {
   return {
     // Check the filters before asking the user, because the question depends on them.
-    filter: flag.list(`Provide filter values (e.g. "${example}")`, { valueName: 'filter', check: filterPair }),
-    force: flag.bool('Do not prompt for confirmation', { short: 'f' }),
+    filter: flag.list(`Remove only what matches, such as "${example}"`, { valueName: 'filter', check: filterPair }),
+    force: flag.bool('Go ahead without asking', { short: 'f' }),
   } as const
 }
 

@@ -13,7 +13,7 @@ const ordinaryCommands: Readonly<Record<string, Readonly<Record<string, string>>
   'Deploy an application': {
     deploy: 'Deploy the Compose project in this directory',
     status: 'Show whether the sites answer, what runs, and copies of the data',
-    logs: 'Fetch the logs of a stack, service or container',
+    logs: 'Print what a stack, service or container has logged',
     stack: 'Roll back or remove a stack, or deploy it on each push',
     service: 'Scale or restart a service, or run a command in it',
   },
@@ -43,7 +43,7 @@ const ordinaryCommands: Readonly<Record<string, Readonly<Record<string, string>>
 }
 
 const head = 'Usage:  skep [OPTIONS] COMMAND\n\nYour Compose file, on one host or many\n\n'
-const foot = "Run 'skep COMMAND --help' for more information on a command.\n"
+const foot = "Run 'skep COMMAND --help' to see how a command is used.\n"
 
 /** The page of `skep --help`. */
 export function shortHelp(): string {

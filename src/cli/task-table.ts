@@ -23,11 +23,11 @@ interface Row {
 
 /** The flags of every command that lists tasks. */
 export const taskFlags = {
-  filter: flag.list('Filter output based on conditions provided', { short: 'f', valueName: 'filter' }),
+  filter: flag.list('Show only what matches KEY=VALUE', { short: 'f', valueName: 'filter' }),
   format: flag.string(listFormatHelp),
-  'no-resolve': flag.bool('Do not map IDs to Names'),
-  'no-trunc': flag.bool('Do not truncate output'),
-  quiet: flag.bool('Only display task IDs', { short: 'q' }),
+  'no-resolve': flag.bool('Print IDs in place of names'),
+  'no-trunc': flag.bool('Print long values in full'),
+  quiet: flag.bool("Print the tasks' IDs and nothing else", { short: 'q' }),
 } as const
 
 /** Lists the tasks that match the flags and `filters`, and prints them. Returns their number. */

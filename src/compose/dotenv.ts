@@ -22,12 +22,20 @@ const escaped: Readonly<Record<string, string>> = {
   '\\': '\\',
 }
 
+export type Warn = (sentence: string) => void
+
 /**
  * Adds the variables of a file to `into`, by the rules that Compose has for `.env` and `env_file`: comments, `export`,
  * `NAME=value` or `NAME: value`, quotes over several lines, `$` for variables except in single quotes. A name alone takes
  * its value from `lookup`. Throws `invalid` with the file and the line.
  */
-export function parseEnvFile(saved: string, file: string, lookup: Lookup, into: Map<string, string>): void {
+export function parseEnvFile(
+  saved: string,
+  file: string,
+  lookup: Lookup,
+  into: Map<string, string>,
+  warn?: Warn,
+): void {
   const text = withLineFeeds(saved)
   const valueOf = limitedLookup((name) => lookup(name) ?? into.get(name))
   let at = 0
@@ -76,12 +84,17 @@ export function parseEnvFile(saved: string, file: string, lookup: Lookup, into: 
     try {
       into.set(
         key,
-        interpolate(value, valueOf, () => undefined),
+        interpolate(value, valueOf, () => warn?.(describeDroppedText(key, file))),
       )
     } catch (thrown) {
       throw errorAt(start, messageOf(thrown))
     }
   }
+}
+
+/** It does not name the missing variable, because that may be the rest of a password. */
+function describeDroppedText(key: string, file: string): string {
+  return `${key} in ${file} loses the name after its "$", because no such variable is set. If you mean a dollar sign, put the value in single quotes`
 }
 
 /** Converts a file whose first line ends with CR alone. In any other file, a CR within a value is a part of it. */

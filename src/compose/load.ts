@@ -3,7 +3,7 @@ import { own } from '#base/own.js'
 import { readTextFile } from '#sys/read-text.js'
 import { dirname, relative, resolve } from 'node:path'
 import { errnoOf, invalid, messageOf } from '#base/errors.js'
-import { parseEnvFile } from './dotenv.js'
+import { parseEnvFile, type Warn } from './dotenv.js'
 import type { Lookup } from './interpolate.js'
 import { Reader } from './reader.js'
 import { composeFile, service as serviceShape, type ComposeFile, type Service } from './specification.js'
@@ -240,9 +240,9 @@ export function defaultEnvFile(folder: string): string[] {
 }
 
 /** The environment with the variables of files. Variables that are set already have priority. */
-export function withEnvFiles(environment: Environment, files: readonly string[]): Environment {
+export function withEnvFiles(environment: Environment, files: readonly string[], warn?: Warn): Environment {
   const found = new Map<string, string>()
   const lookup: Lookup = (name) => environment.get(name)
-  for (const file of files) parseEnvFile(readText(file), file, lookup, found)
+  for (const file of files) parseEnvFile(readText(file), file, lookup, found, warn)
   return new Map([...found, ...environment])
 }

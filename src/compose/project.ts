@@ -3,6 +3,7 @@ import { own } from '#base/own.js'
 import { basename, dirname, resolve } from 'node:path'
 import { invalid } from '#base/errors.js'
 import { parseBool } from '#base/values.js'
+import type { Warn } from './dotenv.js'
 import { interpolate } from './interpolate.js'
 import { ComposeLoader, defaultEnvFile, withEnvFiles, type Environment, type LoadSettings } from './load.js'
 import { completeServices, forOneHost, nameResources, withCompleteHooks } from './normalize.js'
@@ -94,13 +95,16 @@ export async function loadProject(options: ProjectOptions): Promise<Project> {
 }
 
 /** The Compose files, their directory, and the variables they are read with. */
-export function findComposeFiles({
-  cwd,
-  environment: given,
-  files,
-  folder,
-  envFiles,
-}: Pick<ProjectOptions, 'cwd' | 'environment' | 'files' | 'folder' | 'envFiles'>): Found {
+export function findComposeFiles(
+  {
+    cwd,
+    environment: given,
+    files,
+    folder,
+    envFiles,
+  }: Pick<ProjectOptions, 'cwd' | 'environment' | 'files' | 'folder' | 'envFiles'>,
+  warn?: Warn,
+): Found {
   const own: Environment = new Map(
     Object.entries(given).flatMap(([name, value]): [string, string][] => (value === undefined ? [] : [[name, value]])),
   )
@@ -116,6 +120,7 @@ export function findComposeFiles({
         : parseBool(own.get('COMPOSE_DISABLE_ENV_FILE') ?? '') === true
           ? []
           : defaultEnvFile(base),
+      warn,
     )
   const asked = absolute(files)
   // COMPOSE_FILE may stand in the .env file of the current directory.

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { invalid } from '#base/errors.js'
-import { parseEnvFile, parseRawEnvFile } from './dotenv.js'
+import { parseEnvFile, parseRawEnvFile, type Warn } from './dotenv.js'
 import { readText, type Environment } from './load.js'
 import type { Project } from './project.js'
 import type { Service } from './specification.js'
@@ -28,6 +28,7 @@ export function withServiceFiles(
   { env_file: envFiles = [], label_file: labelFiles = [], ...service }: Service,
   environment: Environment,
   missingEnvFile = refuseIfRequired,
+  warn?: Warn,
 ): Service {
   const own = service.environment ?? {}
   const found = new Map<string, string>()
@@ -39,7 +40,7 @@ export function withServiceFiles(
     const lookup = (name: string): string | undefined => environment.get(name) ?? own[name] ?? undefined
     const text = readText(path)
     if (format === 'raw') parseRawEnvFile(text, lookup, found)
-    else if (format === undefined || format === '') parseEnvFile(text, path, lookup, found)
+    else if (format === undefined || format === '') parseEnvFile(text, path, lookup, found, warn)
     else throw invalid(`unsupported env_file format ${JSON.stringify(format)} for ${path}: use raw, or none`)
   }
   const labels = new Map<string, string>()

@@ -17,8 +17,8 @@ export const unsupportedSettings: Readonly<Record<string, string>> = {
   'resolv-conf': 'use `dns`, `dns-search` and `dns-opts`',
   restart: 'use `--restart` of `skep run`',
   rootless: 'skepd runs without root when an ordinary user starts it',
-  'swarm-raft-election-tick': '`ElectionTick` is a setting of the cluster',
-  'swarm-raft-heartbeat-tick': '`HeartbeatTick` is a setting of the cluster',
+  'swarm-raft-election-tick': '`ElectionTick` is a setting of the swarm',
+  'swarm-raft-heartbeat-tick': '`HeartbeatTick` is a setting of the swarm',
   'userland-proxy-path': 'published ports need no proxy program',
 }
 

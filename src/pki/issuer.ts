@@ -26,5 +26,5 @@ export async function issuerOf(chainPem: string, rootsPem: string): Promise<Issu
   for (const pem of [...intermediates, ...splitPem(rootsPem)]) {
     if (leaf.verify(parseCertificate(pem).publicKey)) return subjectOf(pem)
   }
-  throw new StatusError('invalid', "certificate is not signed by the cluster's root CA")
+  throw new StatusError('invalid', "certificate is not signed by the swarm's root CA")
 }

@@ -68,10 +68,7 @@ export function readNodeCertificate(pem: string): NodeIdentity {
   const certificate = parseCertificate(pem)
   const identity = identityOfSubject(certificate.toLegacyObject().subject)
   if (!identity)
-    throw new StatusError(
-      'invalid',
-      'certificate does not belong to a cluster node: its subject has no node id and role',
-    )
+    throw new StatusError('invalid', 'certificate does not belong to a swarm node: its subject has no node id and role')
   return { ...identity, notBeforeMs: Date.parse(certificate.validFrom), notAfterMs: Date.parse(certificate.validTo) }
 }
 
@@ -95,7 +92,7 @@ export function checkChain(chainPem: string, rootsPem: string): void {
   for (const [i, certificate] of chain.entries()) {
     const issuers = [...roots, ...chain.slice(i + 1)]
     const issuer = issuers.find((one) => one.ca && certificate.checkIssued(one) && certificate.verify(one.publicKey))
-    if (!issuer) throw new StatusError('invalid', "certificate is not signed by the cluster's root CA")
+    if (!issuer) throw new StatusError('invalid', "certificate is not signed by the swarm's root CA")
     if (roots.includes(issuer)) return
   }
 }

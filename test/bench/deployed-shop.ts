@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import type { ContainerInspectResponse, ContainerSummary } from '#model/engine-api/container.js'
@@ -38,6 +38,9 @@ export class DeployedShop {
   ) {
     this.directory = join(engine.host.folder, 'shop')
     cpSync(join(repositoryRoot, 'examples/shop'), this.directory, { recursive: true })
+    // The visitor comes from another machine.
+    const file = join(this.directory, 'compose.yml')
+    writeFileSync(file, readFileSync(file, 'utf8').replace('127.0.0.1:8000', '8000'))
   }
 
   /** Deploys the first version. The engine has to run, with a mirror that has the shop's images. */

@@ -118,14 +118,21 @@ async function benchHaproxy(
       children.push(child)
       return () => [child.pid ?? -1]
     }
+    const startHaproxy = (title: string, ports: Proxy['ports'], backendLine = ''): Proxy => ({
+      name: title,
+      lab,
+      ports,
+      pids: start('env', [pathSetting, 'haproxy', ...haproxyArgs(lab, address, ports, backendLine)], 'haproxy.log'),
+    })
+    // Like skep's proxy, it loses no POST to a connection that the server closes. So it shows what that alone costs.
+    const reconnecting = startHaproxy(
+      'HAProxy with a connection per POST',
+      { http: 7080, https: 7443 },
+      'option http-server-close',
+    )
     const others: Proxy[] = [
       ...(versions && isInHistory('0.3.0') ? [await startSkep('0.3.0', await earlierDaemon('0.3.0'))] : []),
-      {
-        name: 'plain HAProxy',
-        lab,
-        ports: { http: 8080, https: 8443 },
-        pids: start('env', [pathSetting, 'haproxy', ...haproxyArgs(lab, address)], 'haproxy.log'),
-      },
+      startHaproxy('plain HAProxy', { http: 8080, https: 8443 }),
     ]
     if (existsSync(traefikPath))
       others.push({
@@ -135,7 +142,7 @@ async function benchHaproxy(
         pids: start(traefikPath, traefikArgs(lab, address), 'traefik.log'),
       })
     else context.say('http-cpu: Traefik is missing; scripts/setup.sh --bench installs it where micromamba exists')
-    for (const proxy of [own, ...others]) await waitForProxy(proxy)
+    for (const proxy of [own, ...others, reconnecting]) await waitForProxy(proxy)
     await eventually('HAProxy writes its log', () => statSync(join(lab.folder, 'haproxy.log')).size > 0)
 
     // The first requests also compile skepd's code for the log.
@@ -145,6 +152,7 @@ async function benchHaproxy(
       const subject = `HAProxy ${version}, ${load.method} by ${load.scheme.toUpperCase()}${load.replicas > 1 ? ` to ${load.replicas} replicas` : ''}`
       // The other proxies have one container, so only the swarms are compared with several.
       const peers = others.filter((other) => load.replicas === 1 || other.lab !== lab)
+      if (load.method === 'POST') peers.push(reconnecting)
       if (load.replicas > 1) for (const one of labs) await one.host(1).skep('service', 'scale', `app=${load.replicas}`)
       context.say(`http-cpu: ${subject}`)
       const samples = new Map([own, ...peers].map((proxy): [Proxy, number[]] => [proxy, []]))
@@ -228,7 +236,7 @@ async function measure(proxy: Proxy, load: (typeof loads)[number], seconds = 1):
   return (usedMs / requests) * 1000
 }
 
-function haproxyArgs(lab: Lab, address: string): string[] {
+function haproxyArgs(lab: Lab, address: string, ports: Proxy['ports'], backendLine: string): string[] {
   const configuration = `global
   log stdout format raw local0
 defaults
@@ -240,16 +248,18 @@ defaults
   timeout client 60s
   timeout server 60s
 frontend web
-  bind :8080
-  bind :8443 ssl crt site.pem alpn h2,http/1.1
+  bind :${ports.http}
+  bind :${ports.https} ssl crt site.pem alpn h2,http/1.1
   http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]
   use_backend app if { req.hdr(host),field(1,:) -i ${name} }
 backend app
+  ${backendLine}
   server one ${address}:80
 `
-  writeFileSync(join(lab.folder, 'haproxy.cfg'), configuration)
+  const file = `haproxy-${ports.http}.cfg`
+  writeFileSync(join(lab.folder, file), configuration)
   writeFileSync(join(lab.folder, openRetriesFile), '')
-  return ['-f', 'haproxy.cfg']
+  return ['-f', file]
 }
 
 function logFormatOf(host: LabHost): string {

@@ -16,6 +16,8 @@ packages=(
   $(node "$here/../../scripts/host-programs.mjs" debian) apparmor
   # Firewalls that administrators use, and the other engine.
   iptables ufw firewalld docker.io
+  # The server of the guide to shared files.
+  nfs-kernel-server
   # A small root for test images.
   busybox
 )
@@ -34,6 +36,7 @@ after_packages() {
   ln -sf ../run/systemd/resolve/stub-resolv.conf "$1/etc/resolv.conf"
   chroot "$1" systemctl --quiet enable systemd-networkd systemd-resolved ssh
   chroot "$1" systemctl --quiet disable ufw firewalld nftables docker.service docker.socket containerd
+  chroot "$1" systemctl --quiet disable nfs-server nfs-client.target nfs-blkmap rpcbind.service rpcbind.socket
   # The package skep adds it.
   chroot "$1" groupdel docker
   # Timers that would load the emulated processor in the middle of a test.

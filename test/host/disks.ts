@@ -2,6 +2,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSyn
 import { join } from 'node:path'
 import { execOk } from '#sys/exec.js'
 import { readIfPresent } from '#sys/files.js'
+import { shopImages } from '../support/images/application-images.js'
 import { busyboxArchive } from '../support/images/busybox-image.js'
 import { earlierSource, type EarlierRelease } from '../support/releases/earlier-release.js'
 import { diskFolder, writeFilesDisk, type Architecture, type Guest } from './guest.js'
@@ -12,9 +13,10 @@ export const imagesArchive = join(files, 'images.tar')
 
 /** Makes the disk with Debian, unless there is one from the same scripts and packages. The guest has to be off. */
 export async function ensureSystemDisk(guest: Guest): Promise<void> {
-  const { folder, scripts } = guest.machine
+  const { folder, scripts, board } = guest.machine
   const describe = `find disk.sh files -type f -exec sha256sum {} + | sort && node ../../scripts/host-programs.mjs debian`
-  const recipe = await execOk('sh', ['-c', describe], { cwd: scripts })
+  // A saved state runs only on the board that it was saved on.
+  const recipe = (await execOk('sh', ['-c', describe], { cwd: scripts })) + board.join(' ')
   const recipeFile = join(folder, 'recipe')
   if (readIfPresent(recipeFile) === recipe) return
   rmSync(recipeFile, { force: true })
@@ -27,8 +29,7 @@ export async function ensureSystemDisk(guest: Guest): Promise<void> {
 export async function earlierPackage(release: EarlierRelease): Promise<string> {
   const source = await earlierSource(release)
   const path = join(source, `dist/packages/skep_${release}_amd64.deb`)
-  const env = { ...process.env, SKEP_DEB_COMPRESSION: 'none' }
-  if (!existsSync(path)) await execOk(process.execPath, [join(source, 'scripts/package.mjs'), 'amd64'], { env })
+  if (!existsSync(path)) await execOk(process.execPath, [join(source, 'scripts/package.mjs'), '--deb', 'amd64'])
   return path
 }
 
@@ -41,7 +42,7 @@ export async function makePackage(architecture: Architecture): Promise<string> {
 }
 
 /**
- * The project's package, the same with a lower version, and an image, on a disk for the guests, which reach no network.
+ * The project's package, the same with a lower version, and images, on a disk for the guests, which reach no network.
  */
 export async function makeFilesDisk(): Promise<void> {
   const current = await makePackage('amd64')
@@ -58,5 +59,6 @@ export async function makeFilesDisk(): Promise<void> {
   // `swarm init` has to show that it makes its own.
   rmSync(current)
   writeFileSync(imagesArchive, await busyboxArchive([{ name: 'busybox:latest', command: ['sh'] }]))
+  writeFileSync(join(files, 'shop.tar'), await busyboxArchive(shopImages.map((makeRecipe) => makeRecipe())))
   await writeFilesDisk(files)
 }

@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, openSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
@@ -18,7 +18,8 @@ const machines = {
     folder: diskFolder,
     scripts: import.meta.dirname,
     emulator: 'qemu-system-x86_64',
-    board: ['-machine', 'pc', '-cpu', 'max'],
+    // On later processors, programs use wide vectors and copy memory with `rep movsb`. Both are slow to emulate.
+    board: ['-machine', 'pc', '-cpu', 'Nehalem'],
     serialPort: 'ttyS0',
   },
   arm64: {
@@ -34,10 +35,12 @@ export type Architecture = keyof typeof machines
 
 const filesDiskName = 'files.img'
 /** Always the same, because saved states know the size. */
-const filesDiskBytes = 400e6
+const filesDiskBytes = 800e6
 const skep = join(import.meta.dirname, '../../dist/skep')
 const sshOptions = [
   ...['StrictHostKeyChecking=no', 'UserKnownHostsFile=/dev/null', 'LogLevel=ERROR', 'ConnectTimeout=300'],
+  // A login costs a guest more than most commands do, so all share one connection. It ends with the guest.
+  ...['ControlMaster=auto', 'ControlPersist=yes', 'StreamLocalBindUnlink=yes'],
 ].flatMap((option) => ['-o', option])
 
 /** An emulated processor is 20 to 500 times slower than a real one, by what else the computer does. */
@@ -59,7 +62,6 @@ export async function writeFilesDisk(folder: string, architecture: Architecture 
 
 /** A Debian machine in QEMU. Its changes and saved states are in a file beside the disk. */
 export class Guest {
-  private tunnel: ChildProcess | undefined
   private readonly login: readonly string[]
   readonly machine: (typeof machines)[Architecture]
 
@@ -68,7 +70,16 @@ export class Guest {
     architecture: Architecture = 'amd64',
   ) {
     this.machine = machines[architecture]
-    this.login = ['-i', join(this.folder, 'key'), '-p', String(this.sshPort), ...sshOptions, 'root@127.0.0.1']
+    const sockets = ['-S', this.path('ssh'), '-L', `${this.path('sock')}:/run/skep.sock`]
+    this.login = [
+      '-i',
+      join(this.folder, 'key'),
+      '-p',
+      String(this.sshPort),
+      ...sshOptions,
+      ...sockets,
+      'root@127.0.0.1',
+    ]
   }
 
   /** The directory of its disks. */
@@ -170,8 +181,6 @@ export class Guest {
   private async off(pid: number | undefined): Promise<void> {
     const isGone = (): boolean => pid === undefined || !existsSync(`/proc/${pid}`)
     await eventually('the guest is off', isGone, { timeoutMs: guestTimeoutMs, everyMs: 100 })
-    this.tunnel?.kill()
-    this.tunnel = undefined
   }
 
   /** Ends the machine at once. */
@@ -197,13 +206,7 @@ export class Guest {
 
   /** The output of a skep command. It runs outside of the guest, where it is fast. */
   async skep(...words: string[]): Promise<string> {
-    const socket = this.path('sock')
-    if (!this.tunnel) {
-      rmSync(socket, { force: true })
-      this.tunnel = spawn('ssh', ['-N', '-L', `${socket}:/run/skep.sock`, ...this.login], { stdio: 'ignore' })
-    }
-    await eventually('the tunnel is open', () => existsSync(socket), { timeoutMs: guestTimeoutMs })
-    const env = { ...process.env, DOCKER_HOST: `unix://${socket}` }
+    const env = { ...process.env, DOCKER_HOST: `unix://${this.path('sock')}` }
     return (await execOk(skep, words, { env })).trim()
   }
 
@@ -245,7 +248,7 @@ export class Guest {
       // Many servers have an interface of this name.
       'net.ifnames=0',
       // Turn off features that cost an emulated processor much time.
-      ...['mitigations=off', 'nokaslr', 'no5lvl', 'nowatchdog', 'tsc=reliable', 'random.trust_cpu=on'],
+      ...['mitigations=off', 'nokaslr', 'no5lvl', 'nowatchdog', 'tsc=reliable', 'init_on_alloc=0', 'cryptomgr.notests'],
     ]
     const ports = [`${this.sshPort}-:22`, `${this.httpsPort}-:443`, `${this.webPort}-:8080`].map(
       (pair) => `hostfwd=tcp:127.0.0.1:${pair}`,
@@ -256,7 +259,7 @@ export class Guest {
       ...this.machine.board,
       ...['-smp', '1', '-m', '2G', '-nodefaults', '-display', 'none'],
       // The guest's clock follows what it has computed, so that a busy computer causes no time-outs in it.
-      ...['-accel', 'tcg,tb-size=512', '-icount', 'shift=1,sleep=on,align=off', '-rtc', 'clock=vm'],
+      ...['-accel', 'tcg,tb-size=1024', '-icount', 'shift=1,sleep=on,align=off', '-rtc', 'clock=vm'],
       ...['-kernel', 'vmlinuz', '-initrd', 'initrd', '-append', kernel.join(' ')],
       ...['-drive', `file=${this.path('qcow2')},if=virtio,format=qcow2,cache=unsafe`],
       ...['-drive', `file=${join(this.folder, filesDiskName)},if=virtio,format=raw,readonly=on`],

@@ -1,18 +1,28 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { execOk } from '#sys/exec.js'
 import { environment } from '../lab/lab-host.js'
-import { programsFolder } from '../lab/lab-paths.js'
-import { diskFolder, type Guest } from './guest.js'
+import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
+import { diskFolder, waitFor, type Guest } from './guest.js'
+
+/**
+ * The flags of `swarm init` for a guest, which has two interfaces. While a guest installs a package, its clock falls
+ * minutes behind the clock of an idle manager, which must not take it for down.
+ */
+export const guestInitFlags = ['--advertise-addr=eth1', '--dispatcher-heartbeat=5m']
 
 /** A user's computer without contexts, whose ssh knows the guests by their names. */
 export class Laptop {
   readonly folder = join(diskFolder, 'laptop')
+  /** The working directory of its commands. */
+  readonly project = join(this.folder, 'project')
 
-  constructor(guests: readonly Guest[]) {
+  /** The project is a copy of a directory in examples/. */
+  constructor(guests: readonly Guest[], example: string) {
     rmSync(this.folder, { recursive: true, force: true })
-    mkdirSync(this.folder)
+    cpSync(join(repositoryRoot, 'examples', example), this.project, { recursive: true })
     const config = join(this.folder, 'config')
     const settings = [
       ...['HostName 127.0.0.1', `IdentityFile ${join(diskFolder, 'key')}`, 'LogLevel ERROR', 'ServerAliveInterval 30'],
@@ -31,8 +41,24 @@ export class Laptop {
       ...environment(this.folder),
       PATH: `${this.folder}:${process.env['PATH']}`,
     }
-    const child = spawn(join(programsFolder, 'skep'), words, { env, stdio: ['ignore', 'inherit', 'inherit'] })
+    const child = spawn(join(programsFolder, 'skep'), words, {
+      env,
+      cwd: this.project,
+      stdio: ['ignore', 'inherit', 'inherit'],
+    })
     const [code] = (await once(child, 'exit')) as [number | null]
     if (code !== 0) throw new Error(`skep ${words.join(' ')} has ended with ${code}`)
+  }
+
+  /** A swarm has its certificate authority once it has a route. */
+  async trustSwarm(manager: Guest): Promise<void> {
+    const authority = await waitFor('the swarm has an authority', () => manager.skep('http', 'ca'))
+    writeFileSync(join(this.folder, 'ca.pem'), authority)
+  }
+
+  /** Sends an HTTPS request to a guest, whichever name the URL has. Throws if the certificate or the status is bad. */
+  curl({ httpsPort }: Guest, url: string, ...flags: string[]): Promise<string> {
+    const route = ['--noproxy', '*', '--connect-to', `::127.0.0.1:${httpsPort}`]
+    return execOk('curl', ['-fsS', '-m', '300', '--cacert', join(this.folder, 'ca.pem'), ...route, ...flags, url])
   }
 }

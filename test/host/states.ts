@@ -90,29 +90,43 @@ async function restore(state: State): Promise<void> {
   await (state === 'swarm' ? onBoth((guest) => guest.restore(state)) : first.restore(state))
 }
 
-/** Starts both guests without skep. Their clocks are set, because a client outside of them checks certificates. */
-async function startBare(): Promise<void> {
+/** Starts the first guest without skep. Its clock is set, because a client outside of it checks certificates. */
+export async function startBare(): Promise<void> {
   await onBoth((guest) => guest.kill())
   await ensureDisks()
   await first.startFresh()
   await first.kill()
   // A copy would replace the second guest's half of that state.
   if (!saved.has('swarm')) await second.copy(first)
-  await onBoth((guest) => guest.restore('booted'))
-  await onBoth(plugWire)
-  // apt would wait minutes for mirrors that the guests cannot reach.
-  await onBoth((guest) => guest.output(': > /etc/apt/sources.list'))
-  await onBoth((guest) => guest.output(`date -s @${Math.floor(Date.now() / 1000)}`))
+  await restoreBare(first, Math.floor(Date.now() / 1000))
 }
 
-/** Starts each test of a suite from a saved state or from bare guests, and turns the guests off after it. */
-export function startFrom(suite: Mocha.Suite, state: State | 'bare'): void {
+/** Starts the second guest too. It gets the time of the first, whose clock falls behind while it is busy. */
+export async function addBareGuest(): Promise<void> {
+  await restoreBare(second, Number(await first.output('date +%s')))
+}
+
+async function restoreBare(guest: Guest, nowSeconds: number): Promise<void> {
+  await guest.restore('booted')
+  await guest.output(`date -s @${nowSeconds}`)
+  await plugWire(guest)
+  // apt would wait minutes for mirrors that the guests cannot reach.
+  await guest.output(': > /etc/apt/sources.list')
+}
+
+/** Starts each test of a suite from a saved state. */
+export function startFrom(suite: Mocha.Suite, state: State): void {
+  superviseGuests(suite)
+  suite.beforeEach(() => restore(state))
+}
+
+/** Gives a suite the time that guests need, prints their logs after a failure, and turns them off at its end. */
+export function superviseGuests(suite: Mocha.Suite): void {
   suite.timeout(120 * 60_000)
-  suite.beforeEach(() => (state === 'bare' ? startBare() : restore(state)))
   suite.afterEach(async function () {
     if (this.currentTest?.state !== 'passed') await onBoth(printLog)
-    await onBoth((guest) => guest.kill())
   })
+  suite.afterAll(() => onBoth((guest) => guest.kill()))
 }
 
 async function printLog(guest: Guest): Promise<void> {

@@ -237,7 +237,7 @@ describe('the catalog in a repository of restic', function () {
       await saveImages(from, 'one', order, call)
       const id = digestOf('another image')
       host.restic(['tag', '--tag', `skep-image=${web.id}`, '--add', `skep-image=${id}`])
-      await assert.rejects(loadImages(to, { ...order, images: [{ ...web, id }] }, call), /holds another image/)
+      await assert.rejects(loadImages(to, { ...order, images: [{ ...web, id }] }, call), /contains another image/)
       assert.deepEqual(to.images.list(), [])
     })
   })

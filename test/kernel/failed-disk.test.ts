@@ -72,6 +72,6 @@ describe('an ext4 file system that has failed', function () {
         (await watch.listFindings()).flatMap(({ Code, Message }) => (Code === 'data-disk-failed' ? Message : []))
       assert.deepEqual(await listFailed(), [])
       fail(disk)
-      assert.deepEqual(await listFailed(), [`${disk} is read-only. It holds data of db.`])
+      assert.deepEqual(await listFailed(), [`${disk} is read-only. It contains data of db.`])
     })
 })

@@ -171,11 +171,11 @@ describe('the steps of a move on its nodes', () => {
   it('send the last pass only once no task has the volume', async () => {
     source.running.set('data', [{ name: 'db.1', isTask: true }])
     await run('measure', 'first')
-    await assert.rejects(steps.last(), { kind: 'unavailable', message: /does not hold/ })
+    await assert.rejects(steps.last(), { kind: 'unavailable', message: /has not locked/ })
     const asked = source.moves.runStep({ ...move, step: 'hold' })
     await clock.advance(1000)
     assert.equal((await asked).isDone, false)
-    await assert.rejects(steps.last(), /does not hold/)
+    await assert.rejects(steps.last(), /has not locked/)
     source.running.clear()
     await clock.advance(1000)
     await run('hold', 'setAside')

@@ -5,7 +5,7 @@ import { parse } from 'yaml'
 import { currentRelease, firstRelease, isAtLeast } from '#model/release.js'
 import { pageUpdates } from '../../scripts/manual-tables.js'
 import { formatReleaseTable, generatedTable, parseRows } from '../../scripts/markdown-table.js'
-import { readBlocks } from '../support/manual/console-page.js'
+import { readBlocks, readSteps } from '../support/manual/console-page.js'
 
 const root = join(import.meta.dirname, '../..')
 const read = (path: string): string => readFileSync(join(root, path), 'utf8')
@@ -100,9 +100,19 @@ describe('the manual', () => {
     )
   })
 
-  it('shows in the README the Compose file that its commands deploy', () => {
+  it("shows in the README all lines for skep that the shop's Compose file has", () => {
     const shown = readBlocks(read('README.md')).find(({ language }) => language === 'yaml')
-    assert.deepEqual(parse(shown?.text ?? ''), parse(read('examples/https/compose.yml')))
+    const listKeys = (text: string): unknown[] => (text.match(/^ *x-.*/gm) ?? []).map((line): unknown => parse(line))
+    assert.deepEqual(listKeys(shown?.text ?? ''), listKeys(read('examples/shop/compose.yml')))
+  })
+
+  it('leads to a proven backup by the same seven commands in the README and the tutorial', () => {
+    const listFirstCommands = (page: string): string[] =>
+      readSteps(read(page).replaceAll(/^<!--.*/gm, ''))
+        .flatMap((step) => ('command' in step ? step.command.replace(/ +#.*/, '').split(/&&|[;|]/) : []))
+        .slice(0, 7)
+    assert.deepEqual(listFirstCommands('README.md'), listFirstCommands('docs/tutorial.md'))
+    assert.equal(listFirstCommands('README.md').at(-1), 'skep backup test shop')
   })
 
   it('has fewer than 31,000 written words in the reference and the internals', () => {

@@ -223,7 +223,7 @@ export class HostBackups implements VolumeBackups {
     const names = request.isAlone ? [volume] : (request.only ?? backup.Volumes.map(({ Name }) => Name))
     if (chosen.hasOthers && !request.isAlone)
       throw conflict(
-        `backup ${backup.ID.slice(0, 8)} also holds a volume that is not the stack's: restore only ${volume} with --alone, or ask an admin`,
+        `backup ${backup.ID.slice(0, 8)} also contains a volume that is not the stack's: restore only ${volume} with --alone, or ask an admin`,
       )
     this.checkMayReplace(request, names)
     const isSuccessor =

@@ -52,7 +52,7 @@ export async function readManifestOf(
   snapshotId: string,
   names: readonly string[],
 ): Promise<Manifest> {
-  if (!/^[0-9a-f]{64}$/.test(snapshotId)) throw invalid('the backup names a snapshot with an invalid id')
+  if (!/^[0-9a-f]{64}$/.test(snapshotId)) throw invalid('the backup names a restic snapshot with an invalid id')
   let content: unknown = {}
   const id = snapshotId.slice(0, 8)
   const args = ['dump', '--no-lock', '--tag', `${manifestTag},${dataTagOf(id)}`, 'latest', `/${manifestFile}`]

@@ -95,7 +95,7 @@ export class ResticRepository {
     if (damagedKeyPattern.test(end.messages)) throw this.explain('open the repository', end)
     const suspects = this.access.repository.kind === 'sftp' ? 'SSH_KNOWN_HOSTS and SSH_PRIVATE_KEY' : 'the credentials'
     const [remedy = `Check its address, and ${suspects}`] = Object.values(ofKeys)
-    throw unavailable(`cannot open the repository ${this.name}: ${end.messages}. ${remedy}`)
+    throw unavailable(`cannot open the repository ${this.name}: ${end.messages.replace(/\.$/, '')}. ${remedy}`)
   }
 
   async checkExists(signal?: AbortSignal): Promise<void> {

@@ -57,7 +57,7 @@ export async function openBackup(
     const stored = await listStored(repository, names, identity)
     if (stored.some((one) => isComplete(one) && one.backup.ID === snapshotId)) throw thrown
     throw notFound(
-      `the repository has no snapshot ${snapshotId.slice(0, 8)} of ${names[0]}: restore another backup with --at`,
+      `the repository has no restic snapshot ${snapshotId.slice(0, 8)} of ${names[0]}: restore another backup with --at`,
     )
   }
 }

@@ -214,7 +214,7 @@ export class NodeVolumes {
       if (!this.assigned.has(id)) await this.release(id)
     }
     retry(attempt, { clock, backoff, signal: this.closing.signal }, (err) =>
-      log.warn('cannot unmount a cluster volume, retrying', { volume: id, err }),
+      log.warn('cannot unmount a CSI volume, retrying', { volume: id, err }),
     )
       .catch(() => undefined)
       .finally(() => this.releasing.delete(id))

@@ -84,7 +84,7 @@ export class MoveSource {
     if (offer.targetId !== call.nodeId || !offer.volumes.includes(volume))
       throw new StatusError('forbidden', 'the volume was not offered to this node')
     this.checkMovable(volume)
-    if (isLast && !this.isQuiet(moveId, volume)) throw unavailable(`the source does not hold volume ${volume} yet`)
+    if (isLast && !this.isQuiet(moveId, volume)) throw unavailable(`the source has not locked volume ${volume} yet`)
     const wanted = wantedCopy(call.request, 'request')
     using signal = anySignal(call.signal, offer.revoked.signal)
     // The empty directory under a disk that was unmounted must not arrive as the volume.

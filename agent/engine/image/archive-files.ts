@@ -102,7 +102,7 @@ export class ArchiveFiles implements AsyncDisposable {
           case TarType.character:
           case TarType.block:
           case TarType.fifo:
-            throw new TarError(`${quoteEntryName(entry.name)} is a device or a pipe, which no image archive holds`)
+            throw new TarError(`${quoteEntryName(entry.name)} is a device or a pipe, which no image archive contains`)
         }
       }
       await reader.drain()

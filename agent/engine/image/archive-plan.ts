@@ -69,7 +69,7 @@ export async function planArchive(archive: ArchiveFiles, wanted: WantedPlatforms
       ...(layout ?? []).flatMap((entry) => entry.images.map(({ platform }) => platform)),
       ...images.map(({ config }) => config),
     ]
-    if (found.length === 0) throw invalid('the image archive holds no image')
+    if (found.length === 0) throw invalid('the image archive contains no image')
     const offered = [...new Set(found.map(formatPlatform))].join(', ')
     throw notFound(
       `requested platform (${wanted.platforms.map(formatPlatform).join(', ')}) not found: the image archive has only ${offered}`,

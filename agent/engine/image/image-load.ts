@@ -81,7 +81,7 @@ export async function loadImageForServices(
   await using archive = await ArchiveFiles.read(source, store.content, signal)
   const images = await planArchive(archive, { platforms: [hostPlatform()], asked: false })
   const image = images.find((one) => one.id === id)
-  if (!image) throw invalid('the archive holds another image')
+  if (!image) throw invalid('the archive contains another image')
   using pin = store.pin(keysOf(image))
   try {
     await unpackImage(store, image, () => undefined, signal)

@@ -29,7 +29,7 @@ const listCall = syscall<[Uint8Array, Uint8Array, number]>(
 export function cPath(path: RawPath): Uint8Array {
   // A small `Uint8Array` of its own would have to be moved out of V8's heap for the call. Buffers share a pool.
   const terminated = typeof path === 'string' ? Buffer.from(`${path}\0`) : Buffer.concat([path], path.length + 1)
-  if (terminated.indexOf(0) < terminated.length - 1) throw new RangeError('a path cannot hold a zero byte')
+  if (terminated.indexOf(0) < terminated.length - 1) throw new RangeError('a path cannot contain a zero byte')
   return terminated
 }
 

@@ -547,7 +547,7 @@ export class OverlaySnapshotter implements Snapshotter {
       const why = errnoOf(thrown) === 'ENODEV' ? 'the kernel has no overlayfs (modprobe overlay)' : messageOf(thrown)
       const kernel = isInUserNamespace() ? 'Without root, it needs Linux 5.11 or later. ' : ''
       throw internal(
-        `overlayfs does not work in ${this.root}: ${why}. ${kernel}The data root must be on a file system that can hold its layers, such as ext4 or xfs (with ftype=1), and not on another overlay`,
+        `overlayfs does not work in ${this.root}: ${why}. ${kernel}The data root must be on a file system that can store its layers, such as ext4 or xfs (with ftype=1), and not on another overlay`,
         thrown,
       )
     }

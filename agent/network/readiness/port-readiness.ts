@@ -45,7 +45,7 @@ const withoutWait = `If it can do without the port at first, set the label ${ser
 
 /** The words for the message about a closed port: the client that is refused, and the remedy for a wrong number. */
 export const portUsers = {
-  route: { client: 'the proxy', remedy: `correct the port in --http or the label ${httpLabel}` },
+  route: { client: 'the proxy', remedy: `correct the port in x-http, --http or the label ${httpLabel}` },
   publication: { client: 'clients', remedy: 'correct the target of the published port' },
   callers: { client: 'other services', remedy: 'correct its port' },
 }

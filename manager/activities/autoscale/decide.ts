@@ -58,7 +58,7 @@ function findLimit({ autoscale, replicas, running, unplaced, lacksVersion, since
   obstacle: string
 } {
   if (lacksVersion)
-    return { limit: replicas, obstacle: 'its update is held or paused, and no earlier version can start' }
+    return { limit: replicas, obstacle: 'its update is waiting or paused, and no earlier version can start' }
   if (unplaced > 0) return { limit: replicas, obstacle: `no node can take ${unplaced} of its tasks` }
   if (sinceFailureMs >= steadyAfterMs) return { limit: Infinity, obstacle: '' }
   const steady = running.filter(({ ageMs }) => ageMs >= steadyAfterMs).length

@@ -82,7 +82,7 @@ function findDataObstacle(all: readonly TaskData[]): string | undefined {
     imageVolume: `its image declares a volume at ${target}`,
     anonymous: `it has a local volume at ${target}`,
     remote: `a second task would write to the volume ${source}`,
-    cluster: `it uses the cluster volume ${source}`,
+    cluster: `it uses the CSI volume ${source}`,
   }[kind]
 }
 

@@ -32,7 +32,7 @@ export function startDueRun(tx: WriteTx, id: string, schedule: JobSchedule, nowM
   if (missedMs !== undefined) {
     const cause =
       missedMs < resumedMs
-        ? 'the swarm held its schedules'
+        ? 'the swarm had paused its schedules'
         : hasWaited
           ? 'only one run is queued'
           : 'the swarm had no leader, or the clock jumped'

@@ -27,7 +27,7 @@ export function surveyBackup(description: StackDescription, copy: string): Pick<
       .filter(({ mode }) => mode.kind === 'replicated' && mode.replicas === 0)
       .map(({ name }) => `${shortName(copy, name)} is not tested, because it was scaled to 0.`),
     ...leftOut.filter(({ reason }) => reason !== 'system').map((one) => describeLeftOut(stack, one)),
-    ...sealed.changes.map((change) => `${change}.`),
+    ...sealed.changes.map((change) => `In the test copy, ${change}.`),
   ]
   if (notes.length > notesMax)
     notes.splice(notesMax, Infinity, `There are ${notes.length - notesMax} more differences.`)

@@ -78,7 +78,7 @@ export function settle(tx: WriteTx, volumeId: string, nowMs: number): void {
       rejectTask(tx, task, { message: 'task rejected by volume enforcer', err }, nowMs)
     if (volume.spec.availability === VolumeAvailability.drain) reject('attached to volume which is being drained')
     else if (ending.has(task.nodeId) && !writesTo(task, volumeId))
-      reject(`cluster volume ${volume.spec.name} is attached again, because its writer moves`)
+      reject(`CSI volume ${volume.spec.name} is attached again, because its writer moves`)
   }
   const published = wantedPublications(tx, volume, users, plan)
   if (deepEqual(published, volume.published)) return

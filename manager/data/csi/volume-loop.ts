@@ -98,7 +98,7 @@ class VolumeReconciler implements LoopHandler {
   }
 
   private recordFailure({ volumeId, call }: Job, thrown: unknown): Promise<void> {
-    this.deps.log.warn('a storage driver did not do what a cluster volume needs, retrying', {
+    this.deps.log.warn('a storage driver did not do what a CSI volume needs, retrying', {
       volume: volumeId,
       call: call.id,
       err: thrown,

@@ -24,7 +24,9 @@ export function confirmDirectory(tx: WriteTx, { node: reference, source }: Direc
   const waiting = releaseLostData(tx, source)
   if (homes.length === 0 && waiting.length > 0) return
   if (homes.length === 0)
-    throw notFound(`no service is tied to a directory ${source}: take its path from "skep doctor"`)
+    throw notFound(
+      `the swarm knows of no service with data in the directory ${source}. Take the path from "skep doctor"`,
+    )
   const hasStartedThere = (name: string): boolean =>
     records.some(({ role, serviceName, nodeId }) => role === 'away' && serviceName === name && nodeId === node.id)
   const mayLeave = (home: DirectoryLocation): boolean => {

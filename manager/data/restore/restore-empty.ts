@@ -51,7 +51,7 @@ function findHome(tx: ReadTx, volume: string, named: Node | undefined): string {
   const [homeId, second] = homeIds
   if (homeId === undefined)
     throw notFound(
-      `no service is tied to a volume ${volume}: check its name with "skep volume copies", or for a global service use --node`,
+      `the swarm knows of no service with data in a volume named ${volume}. Check the name with "skep volume copies". If the service is global, name the node with --node`,
     )
   if (second !== undefined)
     throw conflict(`services on ${homeIds.length} nodes each have a volume ${volume}: choose one with --node`)

@@ -40,7 +40,7 @@ export function prepareRestoredSwarm(
     ...describeDirectories(tx),
     ...describeOwnImages(services),
     ...describeShippedPaths(services),
-    `Schedules are held: ${scheduleHoldText}; ${scheduleHoldRemedy}.`,
+    `Schedules are paused: ${scheduleHoldText}; ${scheduleHoldRemedy}.`,
   ]
 }
 

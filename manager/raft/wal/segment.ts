@@ -46,7 +46,7 @@ export async function listSegments(disk: Disk, folder: string): Promise<SegmentN
 
 /** The remedy if a log cannot be read. */
 const damageRemedy =
-  'restore the Raft directory from a backup, or remove this manager from the cluster with "skep node demote" and "skep node rm", and let it join again'
+  'restore the Raft directory from a backup, or remove this manager from the swarm with "skep node demote" and "skep node rm", and let it join again'
 
 export const damageError = (what: string, cause?: unknown): StatusError =>
   new StatusError('internal', `the Raft log is damaged: ${what}: ${damageRemedy}`, { cause })

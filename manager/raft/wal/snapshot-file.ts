@@ -261,10 +261,10 @@ async function* chunksOf(reader: RecordReader): AsyncGenerator<Uint8Array> {
     const record = await reader.next()
     if (record.kind === RecordKind.end) {
       const expected = Number(Buffer.from(record.payload).readBigUInt64LE())
-      if (expected !== total) throw reader.damageError(`it holds ${total} bytes instead of ${expected}`)
+      if (expected !== total) throw reader.damageError(`it contains ${total} bytes instead of ${expected}`)
       return
     }
-    if (record.kind !== RecordKind.chunk) throw reader.damageError(`it holds a record of kind ${record.kind}`)
+    if (record.kind !== RecordKind.chunk) throw reader.damageError(`it contains a record of kind ${record.kind}`)
     total += record.payload.length
     yield record.payload
   }

@@ -396,7 +396,7 @@ class Replay {
         this.takeMark(decodeMark(record.payload))
         return
       default:
-        throw damageError(`${this.folder}/${file} holds a record of kind ${record.kind}`)
+        throw damageError(`${this.folder}/${file} contains a record of kind ${record.kind}`)
     }
   }
 

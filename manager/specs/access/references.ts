@@ -62,7 +62,7 @@ function isOwnName(table: 'secret' | 'service', name: string, context: RuleConte
 export function imageNeeds(image: string, { tx, stack, imageOwners = [stack] }: RuleContext, isPinned = false): Need[] {
   const name = imageRepositoryOf(image)
   if (name === undefined) return [`${quoted(image)} is not the name of an image: only admins may use ids and templates`]
-  if (isShippedImage(name)) return [`${quoted(image)} holds shipped files, which only their own stack may mount`]
+  if (isShippedImage(name)) return [`${quoted(image)} contains shipped files, which only their own stack may mount`]
   const access = imageAccess(tx, imageOwners, image)
   return access === 'foreign' || (access === 'open' && isPinned)
     ? [{ kind: 'image', value: name, isExact: mayBeImageId(name) }]

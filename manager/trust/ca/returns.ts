@@ -93,7 +93,7 @@ export class Returns {
       return (await issueNodeCertificate(signer, options)) + signer.intermediatesPem
     }
     const external = externalSigner(() => identity.current(), clock)(cluster, request, signal)
-    if (!external) throw unavailable('the key of the root is with an external CA, and the cluster names none')
+    if (!external) throw unavailable('the key of the root is with an external CA, and the swarm names none')
     try {
       return (await external) + signerOf(cluster.rootCa).intermediatesPem
     } catch (thrown) {

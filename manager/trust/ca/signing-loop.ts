@@ -81,11 +81,11 @@ class Signing implements LoopHandler {
   ): Promise<NodeCertificate> {
     const cluster = this.deps.store.view().list('cluster')[0]
     try {
-      if (!cluster) throw new StatusError('unavailable', 'the cluster has no root CA yet')
+      if (!cluster) throw new StatusError('unavailable', 'the swarm has no root CA yet')
       const signer = signerOf(cluster.rootCa)
       const external = this.deps.signExternally?.(cluster, { csrPem, nodeId: id, role: asked.role }, signal)
       if (!external && signer.keyPem === '')
-        throw new StatusError('unavailable', 'the key of the root is with an external CA, and the cluster names none')
+        throw new StatusError('unavailable', 'the key of the root is with an external CA, and the swarm names none')
       const certificatePem = await (external ??
         issueNodeCertificate(signer, {
           csrPem,

@@ -47,6 +47,6 @@ export function setupRoutes({ backupRuns, swarm }: Pick<ApiDeps, 'backupRuns' | 
 
 function requirePlace(exchange: Exchange): BackupPlace {
   const place = readSentPlace(exchange)
-  if (!place) throw invalid('the header X-Skep-Recovery has to hold the recovery file, in base64')
+  if (!place) throw invalid('the header X-Skep-Recovery has to contain the recovery file, in base64')
   return place
 }

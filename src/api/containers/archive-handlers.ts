@@ -63,7 +63,7 @@ export function archiveHandlers(containers: ContainersBackend) {
 function pathOf(exchange: Exchange): string {
   const path = exchange.query.text('path')
   if (path === undefined) throw invalid('the query parameter path is needed: a path in the container')
-  if (path.includes('\0')) throw invalid('a path cannot hold a zero byte')
+  if (path.includes('\0')) throw invalid('a path cannot contain a zero byte')
   const tooLong =
     Buffer.byteLength(path) >= pathBytesMax || path.split('/').some((part) => Buffer.byteLength(part) > nameBytesMax)
   if (tooLong) throw invalid(`file name too long: ${path.slice(0, 100)}...`)

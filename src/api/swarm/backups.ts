@@ -75,7 +75,7 @@ export function swarmBackupRoutes({ swarmBackups }: Pick<ApiDeps, 'swarmBackups'
 
   const recover: Handler = async (exchange) => {
     const place = readSentPlace(exchange)
-    if (!place) throw invalid('the header X-Skep-Recovery has to hold the recovery file, in base64')
+    if (!place) throw invalid('the header X-Skep-Recovery has to contain the recovery file, in base64')
     const options = { ...readHostOptions(exchange), place, isForced: exchange.query.flag('force') }
     exchange.json(200, await swarmBackups.recover(options))
   }
@@ -107,6 +107,6 @@ function readHostOptions({ query, signal }: Exchange): HostOptions {
 function readPassphrase({ headers }: Exchange): string {
   const given = headers[passphraseHeader]
   if (typeof given !== 'string' || Buffer.from(given, 'base64').toString('base64') !== given)
-    throw invalid('the header X-Skep-Passphrase has to hold the passphrase, in base64')
+    throw invalid('the header X-Skep-Passphrase has to contain the passphrase, in base64')
   return parsePassphrase(Buffer.from(given, 'base64').toString())
 }

@@ -120,7 +120,7 @@ export class TarReader {
           break
         default:
           throw new TarError(
-            `${quoteEntryName(raw.name)} is of a kind that layers cannot hold (tar type ${JSON.stringify(raw.flag)})`,
+            `${quoteEntryName(raw.name)} is of a kind that layers cannot contain (tar type ${JSON.stringify(raw.flag)})`,
           )
       }
     }

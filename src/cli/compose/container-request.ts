@@ -300,9 +300,9 @@ function fileMounts(service: Service, project: Project): Mount[] {
     })),
   ]
   return all.flatMap(({ reference, data, kind }) => {
-    if (data?.external === true) throw invalid(`unsupported external ${kind} ${data.name ?? ''}: it is in a cluster`)
+    if (data?.external === true) throw invalid(`unsupported external ${kind} ${data.name ?? ''}: it is in a swarm`)
     if (data?.driver !== undefined || data?.template_driver !== undefined)
-      throw invalid(`${kind} ${reference.source ?? ''}: drivers work in a cluster only`)
+      throw invalid(`${kind} ${reference.source ?? ''}: drivers work in a swarm only`)
     if (data?.file === undefined) return []
     return [
       {

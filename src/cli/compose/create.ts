@@ -18,15 +18,15 @@ import { removeContainers } from './stop.js'
 import { projectOf } from './target.js'
 
 export const createFlags = {
-  build: flag.bool('Build images before starting containers'),
-  'no-build': flag.bool("Don't build an image, even if it's policy"),
-  pull: flag.string('Pull image before running ("always"|"missing"|"never")', { default: 'policy' }),
-  'quiet-pull': flag.bool('Pull without printing progress information'),
-  'force-recreate': flag.bool("Recreate containers even if their configuration and image haven't changed"),
-  'no-recreate': flag.bool("If containers already exist, don't recreate them. Incompatible with --force-recreate."),
-  'remove-orphans': flag.bool('Remove containers for services not defined in the Compose file'),
-  scale: flag.list('Scale SERVICE to NUM instances. Overrides the `scale` setting in the Compose file if present.'),
-  yes: flag.bool('Assume "yes" as answer to all prompts and run non-interactively', { short: 'y' }),
+  build: flag.bool('Build the images first, even if they exist'),
+  'no-build': flag.bool('Never build, whatever the file says'),
+  pull: flag.string('When to download images ("always", "missing", "never")', { default: 'policy' }),
+  'quiet-pull': flag.bool('Show no progress of downloads'),
+  'force-recreate': flag.bool('Replace containers although nothing has changed'),
+  'no-recreate': flag.bool('Keep existing containers, even if the file has changed (not with --force-recreate)'),
+  'remove-orphans': flag.bool('Delete the containers of services that have left the file'),
+  scale: flag.list('Run this many containers, as SERVICE=NUMBER, whatever the file says'),
+  yes: flag.bool('Go ahead without asking', { short: 'y' }),
 } as const
 export type CreateFlags = FlagValues<typeof createFlags>
 

@@ -5,23 +5,25 @@ import type { Context, OutputStream } from '../context.js'
 
 /** The flags before a verb: `skep compose -f FILE up`. */
 export const composeFlags = {
-  'all-resources': flag.bool('Include all resources, even those not used by services'),
-  ansi: flag.string('Control when to print ANSI control characters ("never"|"always"|"auto")', { default: 'auto' }),
-  compatibility: flag.bool('Run compose in backward compatibility mode'),
-  'dry-run': flag.bool('Execute command in dry run mode'),
-  'env-file': flag.list('Specify an alternate environment file'),
-  file: flag.list('Compose configuration files', { short: 'f' }),
+  'all-resources': flag.bool('Keep the networks, volumes, secrets and configs that no service refers to'),
+  ansi: flag.string('When to use colors and cursor movement ("never", "always", "auto")', { default: 'auto' }),
+  compatibility: flag.bool('Join the parts of container names with "_", as Compose 1 did'),
+  'dry-run': flag.bool('Show what would happen, and change nothing'),
+  'env-file': flag.list('Take variables from this file in place of .env'),
+  file: flag.list('Compose file to use; repeat it to merge several', { short: 'f' }),
   'insecure-registry': flag.list('Registries of Compose files that are used without TLS', { hidden: true }),
   'no-ansi': flag.bool('Do not print ANSI control characters (DEPRECATED)', { hidden: true }),
-  parallel: flag.int('Control max parallelism, -1 for unlimited'),
-  profile: flag.list('Specify a profile to enable'),
-  progress: flag.string('Set type of progress output (auto, tty, plain, json, quiet)'),
+  parallel: flag.int('How many operations may run at once (-1 for any number)'),
+  profile: flag.list('Include the services of this profile'),
+  progress: flag.string('How to show progress (auto, tty, plain, json, quiet)'),
   'project-directory': flag.string(
-    'Specify an alternate working directory (default: the path of the first Compose file)',
+    'Directory that relative paths start from (default: that of the first Compose file)',
   ),
-  'project-name': flag.string('Project name', { short: 'p' }),
+  'project-name': flag.string("What to call the project, in place of the file's or the directory's name", {
+    short: 'p',
+  }),
   verbose: flag.bool('Show more output', { hidden: true }),
-  version: flag.bool('Show the Docker Compose version information', { short: 'v', hidden: true }),
+  version: flag.bool('Print which version of Compose this command matches', { short: 'v', hidden: true }),
   workdir: flag.string('The old name of --project-directory', { hidden: true }),
 } as const
 export type ComposeFlags = FlagValues<typeof composeFlags>

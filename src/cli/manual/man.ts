@@ -16,7 +16,7 @@ export function manPages(
   const whole: ManualEntry = {
     path: 'skep',
     usage: 'skep [OPTIONS] COMMAND',
-    summary: 'containers on one host, services on a cluster',
+    summary: 'containers on one host, services in a swarm',
     details: undefined,
     spellings: [],
     options: globals,

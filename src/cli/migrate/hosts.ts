@@ -99,7 +99,7 @@ export class Sessions implements Disposable {
       if (engine) hosts.push({ ...engine, dockerNode })
       if (dockerNode.Status?.State !== 'ready')
         faults.push(
-          `${subject} is down, and may still run tasks or hold data: bring it back, or switch it off for good and run "docker node rm ${dockerNode.ID}"`,
+          `${subject} is down, and may still run tasks or have data: bring it back, or switch it off for good and run "docker node rm ${dockerNode.ID}"`,
         )
       else if (!engine) faults.push(`${subject} is not reached through skep: its host has to be a node of both swarms`)
       else if (second) faults.push(`${engine.name} and ${second.name} both reach ${subject}: check --from`)

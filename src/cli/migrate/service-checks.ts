@@ -40,7 +40,7 @@ export function checkService(
       `${name} has data for each slot and a gap in its slots, so it could not return: scale it up to fill the gap`,
     )
   for (const { Type: type, Source: source = '' } of mountsOf(service)) {
-    if (type === 'cluster') faults.push(`${name} has the cluster volume ${source}, which cannot move: copy it by hand`)
+    if (type === 'cluster') faults.push(`${name} has the CSI volume ${source}, which cannot move: copy it by hand`)
     const hasId =
       /\{\{.*(\.ID|\.Task\.Name|\.Platform)/.test(source) || (isGlobal(service) && /\.Task\.Slot/.test(source))
     if (hasId)

@@ -44,9 +44,9 @@ export function checkWorkload(
   if (binds.some((source) => isSameSocket(source, host.socket))) {
     const [, feature] = builtIn.find(([pattern]) => pattern.test(image)) ?? []
     const later = feature === undefined ? '' : `. Later, skep's ${feature} can replace it`
-    notes.push(`${name} holds Docker's socket. It gets skep's there, and sees only skep's services${later}`)
+    notes.push(`${name} mounts Docker's socket. It gets skep's there, and sees only skep's services${later}`)
   } else if (folder !== undefined) {
-    const text = `${name} holds Docker's socket through ${folder}, and keeps talking to Docker`
+    const text = `${name} mounts Docker's socket through ${folder}, and keeps talking to Docker`
     if (discoveringProxies.test(image)) faults.push(`${text}, so it would lose its sites. Bind the socket itself`)
     else notes.push(`${text}. Bind the socket itself`)
   }

@@ -120,7 +120,7 @@ class Wait {
   private async runRound(): Promise<boolean> {
     this.showCount()
     // The others are still worth waiting for after one has failed.
-    for (const follower of this.followers) if (!follower.result && !this.isEnded) await follower.advance()
+    for (const follower of this.followers) if (!this.isEnded) await follower.advance()
     this.showCount()
     if (this.followers.some(({ result }) => !result)) return false
     const isGood = this.followers.every(({ result }) => result?.failure === undefined && !result?.isAtCanary)

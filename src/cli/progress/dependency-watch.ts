@@ -3,7 +3,7 @@ import type { Failure } from '#model/monitoring/failure.js'
 import { failureOfTaskJson } from '#model/monitoring/failure-of-json.js'
 import type { Rounds } from './rounds.js'
 import type { Snapshot } from './updater.js'
-import { isWaiting } from './task-states.js'
+import { isRunning, isWaiting } from './task-states.js'
 
 /**
  * Says which canary a service waits for, directly or through others, if only a user can decide about it. The leader gives
@@ -28,6 +28,16 @@ export async function findAwaitedCanary(rounds: Rounds, snapshot: Snapshot): Pro
     for (const further of awaitedBy({ ...snapshot, service, tasks })) names.add(further)
   }
   return undefined
+}
+
+/** The id of the service's running task, if it gets one attempt and another service waits for its end. */
+export async function findRunningMigration(rounds: Rounds, { service, tasks }: Snapshot): Promise<string | undefined> {
+  const running = tasks.find(isRunning)
+  if (!running || service.Spec?.TaskTemplate?.RestartPolicy?.Condition !== 'none') return undefined
+  const isAwaited = (await rounds.allServices())
+    .flatMap(({ Spec }) => Spec?.Skep?.DependsOn ?? [])
+    .some(({ Service, Condition }) => Service === service.Spec?.Name && Condition === 'service_completed_successfully')
+  return isAwaited ? running.ID : undefined
 }
 
 /** The dependencies of a service that waits for any of them. One that waits at its canary is always among those. */

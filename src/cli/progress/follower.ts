@@ -3,7 +3,7 @@ import type { RolloutJson, SwarmService } from '#model/engine-api/extensions.js'
 import { failureOfRolloutJson } from '#model/monitoring/failure-of-json.js'
 import type { Context } from '../context.js'
 import { CanaryWatch } from './canary-watch.js'
-import { findAwaitedCanary } from './dependency-watch.js'
+import { findAwaitedCanary, findRunningMigration } from './dependency-watch.js'
 import { describeSetback, type Setback } from './failure-report.js'
 import type { ProgressLines } from './lines.js'
 import type { Rounds } from './rounds.js'
@@ -49,6 +49,7 @@ export class Follower {
   private withoutVerdict: WaitWithoutVerdict | undefined
   private rollout: number | undefined
   private serviceId: string | undefined
+  private migration: { service: SwarmService; taskId: string } | undefined
 
   constructor(
     private readonly context: Context,
@@ -70,6 +71,7 @@ export class Follower {
 
   /** Reads and shows the state of this round. Throws if the daemon does not answer. */
   async advance(): Promise<void> {
+    if (this.result) return this.showMigration()
     const read = await this.rounds.service(this.ref).catch((thrown: unknown) => {
       if (kindOf(thrown) !== 'notFound') throw thrown
     })
@@ -107,8 +109,30 @@ export class Follower {
     const verdict = own
       ? await this.readVerdict(own, next, snapshot)
       : this.ensureWaitWithoutVerdict(service).check(snapshot, stableForMs, atMs)
-    if (verdict === 'completed') this.complete(service, own?.Message)
-    else if (verdict) await this.fail(service, verdict)
+    if (verdict !== 'completed') return verdict && this.fail(service, verdict)
+    const taskId = this.options.isSummary ? await findRunningMigration(this.rounds, snapshot) : undefined
+    if (taskId === undefined) return this.complete(service, own?.Message)
+    this.migration = { service, taskId }
+    this.result = {}
+    this.shown.end(service, undefined, 'running')
+  }
+
+  /**
+   * A migration that outlasts the monitoring period gets a good verdict, and can still fail. The services that wait for it
+   * then report the failure, so this only keeps its line true.
+   */
+  private async showMigration(): Promise<void> {
+    if (!this.migration) return
+    const { service, taskId } = this.migration
+    const tasks = await this.rounds.currentTasks(service.ID ?? this.ref).catch((thrown: unknown) => {
+      if (kindOf(thrown) !== 'notFound') throw thrown
+      return []
+    })
+    const state = tasks.find(({ ID }) => ID === taskId)?.Status?.State ?? 'ended'
+    if (state === 'running') return
+    this.migration = undefined
+    if (state === 'complete') this.complete(service, undefined)
+    else this.shown.end(service, undefined, state)
   }
 
   private ensureWaitWithoutVerdict(service: SwarmService): WaitWithoutVerdict {

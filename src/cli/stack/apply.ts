@@ -14,12 +14,12 @@ import { followWithUndo } from './follow-undo.js'
 import { showsPlan, type ReviewOptions } from './review.js'
 
 export const applyFlags = {
-  detach: flag.bool('Exit immediately instead of waiting for the stack services to converge', {
+  detach: flag.bool('Return at once, while the deployment continues in the background', {
     short: 'd',
     default: true,
   }),
   ...planFlags,
-  quiet: flag.bool('Suppress progress output', { short: 'q' }),
+  quiet: flag.bool('Show no progress', { short: 'q' }),
   ...waitFlags,
   yes: flag.bool('Do not prompt before removing objects or restarting tasks that have volumes', { short: 'y' }),
 }

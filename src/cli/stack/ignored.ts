@@ -23,7 +23,7 @@ const meaningless: Partial<Record<Key, string>> = {
   external_links:
     'containers outside of the stack are on none of its networks: put both on a network that is declared as external',
   models: 'no node runs models: run one as a service of its own',
-  provider: 'a cluster has no providers: name the service outside of the stack in the environment',
+  provider: 'a swarm has no providers: name the service outside of the stack in the environment',
   pull_refresh_after: 'use pull_policy, such as daily or every_12h',
   storage_opt: "nodes do not limit a container's own files: put them on a tmpfs mount with a size",
   use_api_socket: "mount the node's socket, and place the service on managers with a constraint",
@@ -72,12 +72,7 @@ export function ignoredOptions(
     ...Object.entries(file.networks ?? {}).flatMap(([name, network]) => bridgeOptions(name, network)),
     ...conflicts,
     ...(file.jobs
-      ? [
-          [
-            'jobs',
-            'a cluster starts only those with a schedule: use a service with deploy.mode: replicated-job',
-          ] as const,
-        ]
+      ? [['jobs', 'a swarm starts only those with a schedule: use a service with deploy.mode: replicated-job'] as const]
       : []),
   ])
   if (isBuilt) reasons.delete('pull_policy: build')

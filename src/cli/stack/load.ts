@@ -32,7 +32,7 @@ export interface StackFile extends ComposeFile {
   localBinds: ReadonlyMap<string, string>
   /** For a followed commit, the directory of the repository. */
   checkoutRoot?: string
-  /** About the files of a repository's checkout. */
+  /** About env files, and the files of a repository's checkout. */
   warnings: readonly string[]
   /** Services that are left out, because their profiles are not active. */
   inactive: readonly string[]
@@ -54,6 +54,8 @@ export interface StackOptions extends Omit<LoadSettings, 'onRelativePath' | 'onL
   missingEnvFile?: (folder: string) => MissingEnvFile
 }
 
+const envWarningsMax = 10
+
 /**
  * Reads Compose files and merges each into the ones before. Without any, it finds them as `skep compose` does. Throws
  * `invalid` with the file and line of each mistake.
@@ -61,7 +63,11 @@ export interface StackOptions extends Omit<LoadSettings, 'onRelativePath' | 'onL
 export async function loadStackFile(files: readonly string[], options: StackOptions): Promise<StackFile> {
   const relativePaths = new Map<string, string>()
   const localBinds = new Map<string, string>()
-  const { folder, files: absolute, environment: found } = findComposeFiles({ envFiles: [], ...options, files })
+  const warnings = new Set<string>()
+  const warn = (sentence: string): void => {
+    if (warnings.size < envWarningsMax) warnings.add(sentence)
+  }
+  const { folder, files: absolute, environment: found } = findComposeFiles({ envFiles: [], ...options, files }, warn)
   if (absolute.length === 0) throw invalid('specify a Compose file (with --compose-file)')
   const { stack } = options
   // A file from standard input may come from anywhere.
@@ -90,7 +96,10 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     services: Object.fromEntries(
       all
         .filter(([, service]) => hasProfile(service, active))
-        .map(([name, service]) => [name, withServiceFiles(service, environment, options.missingEnvFile?.(folder))]),
+        .map(([name, service]) => [
+          name,
+          withServiceFiles(service, environment, options.missingEnvFile?.(folder), warn),
+        ]),
     ),
     environment,
     locations: loader.locations,
@@ -99,7 +108,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     ...(commit !== undefined && { commit }),
     relativePaths,
     localBinds,
-    warnings: [],
+    warnings: [...warnings],
     inactive: all.flatMap(([name, service]) => (hasProfile(service, active) ? [] : [name])),
     disabled: Object.fromEntries(all.filter(([, service]) => !hasProfile(service, active))),
   }

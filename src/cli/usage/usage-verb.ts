@@ -30,13 +30,13 @@ const warningsMax = 5
 export function usageVerb(kind: 'service' | 'node'): Verb {
   return verb({
     name: 'stats',
-    summary: `Display a live stream of the resource usage of ${kind}s`,
+    summary: `Watch the CPU, memory and traffic of ${kind}s`,
     usage: kind === 'service' ? '[SERVICE...]' : '[self|NODE...]',
     maxArgs: Infinity,
     flags: {
       format: flag.string(listFormatHelp),
-      'no-stream': flag.bool('Disable streaming stats and only pull the first result'),
-      'no-trunc': flag.bool('Do not truncate output'),
+      'no-stream': flag.bool('Print one reading and exit'),
+      'no-trunc': flag.bool('Print long values in full'),
       since: flag.string('Show means and peaks since a timestamp or a time ago (e.g. "12h"), up to seven days'),
       sort: flag.string('Sort by "cpu" (default), "memory", "network" or "name"'),
       tasks: flag.bool('Show a line for each task'),

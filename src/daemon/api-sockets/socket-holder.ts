@@ -16,7 +16,7 @@ import { spawnWithFds, type SpawnedProcess } from '#engine/kernel/spawn.js'
 const script = `trap '' HUP INT QUIT; read -r _
 (exec 3<&- 4<&- 5<&- 6<&- 7<&- 8<&- 9<&-; exec sleep "$1"); shift; exec "$@"`
 const shell = '/bin/sh'
-const notHeld = 'the sockets of the API would end with this daemon: holding them is tried again'
+const notHeld = 'the sockets of the API would end with this daemon: keeping them open is tried again'
 /** How long to wait before an ended holder is replaced, or a failed start retried. */
 const restartDelayMs = 1_000
 
@@ -80,7 +80,7 @@ export class SocketHolder implements Disposable {
     }
     this.child = child
     void child.ended.then(() => {
-      if (!this.disposed) log.warn('the process that holds the sockets of the API ended: another is started')
+      if (!this.disposed) log.warn('the process that keeps the sockets of the API ended: another is started')
       this.replace()
     })
   }

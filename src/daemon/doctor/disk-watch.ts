@@ -156,7 +156,7 @@ function describeDataDisk({ device, mountPoint }: Disk, users: readonly WrittenP
   const { check: Check } = problemCodes['data-disk-filling']
   const finding = { ...diskFinding(mountPoint, stats, { limitsTasks: false }), Check }
   if (finding.Level === 'ok') return finding
-  const Message = `${finding.Message} It holds ${content}.`
+  const Message = `${finding.Message} It contains ${content}.`
   const Remedy = `Free some space in ${mountPoint}, or enlarge it.`
   const isFull = stats.bavail * stats.bsize < fullBytes || (stats.files > 0 && stats.ffree === 0)
   return withCode(
@@ -168,7 +168,7 @@ function describeDataDisk({ device, mountPoint }: Disk, users: readonly WrittenP
 
 function describeReadOnly(mountPoint: string, content: string, users: readonly WrittenPath[]): Finding {
   const { check, remedy } = problemCodes['data-disk-failed']
-  const finding = problem(check, `${mountPoint} is read-only. It holds ${content}.`, remedy)
+  const finding = problem(check, `${mountPoint} is read-only. It contains ${content}.`, remedy)
   return withCode('data-disk-failed', { ...finding, ServiceIDs: serviceIdsOf(users) }, mountPoint)
 }
 

@@ -6,7 +6,7 @@ import { nodeName } from '#model/node.js'
 import type { FormerState } from '#node/former-states.js'
 import { problem, withCode } from './finding.js'
 
-/** What a forced new cluster has left behind: two swarms, or the state of the one that this manager has left. */
+/** What a forced new swarm has left behind: two swarms, or the state of the one that this manager has left. */
 export function rivalFindings(
   manager: Pick<Manager, 'raft' | 'store'> | undefined,
   states: readonly FormerState[],
@@ -24,7 +24,7 @@ export function rivalFindings(
       const name = nameOf(rival)
       return split(
         rival,
-        `Two swarms claim this node. ${name} has forced a new cluster, or has booted from an older disk. It lacks what was changed here since it became unreachable.`,
+        `Two swarms claim this node. ${name} has forced a new swarm, or has booted from an older disk. It lacks what was changed here since it became unreachable.`,
         `To keep this swarm, run "skep swarm leave --force" on ${name}. To keep the one of ${name}, run "skep swarm join ${rival.address}" on each manager that reports this.`,
       )
     }),
@@ -32,7 +32,7 @@ export function rivalFindings(
       const name = nameOf(rival)
       return split(
         rival,
-        `Two swarms claim ${name}. After a forced new cluster or a boot from an older disk here, it goes on with the former swarm, which has changes that this one lacks.`,
+        `Two swarms claim ${name}. After a forced new swarm or a boot from an older disk here, it goes on with the former swarm, which has changes that this one lacks.`,
         `Run "skep doctor" on ${name}, which says how to keep either swarm.`,
       )
     }),
@@ -43,7 +43,7 @@ export function rivalFindings(
           'swarm-state-set-aside',
           problem(
             'swarm',
-            `Two swarms claimed this node after a forced new cluster, and it joined the new one at ${rfc3339(timeMs)}. Its former state may have changes that the swarm lacks.`,
+            `Two swarms claimed this node after a forced new swarm, and it joined the new one at ${rfc3339(timeMs)}. Its former state may have changes that the swarm lacks.`,
             `If nothing is missing, remove ${path}. To open that state, see "Lost quorum" in docs/operate/failover.md.`,
           ),
           String(timeMs),

@@ -235,7 +235,7 @@ export class DaemonMetrics {
     raft('swarm_raft_last_index', 'The last entry of the log', ({ raft: node }) => node.status().lastIndex)
     raft(
       'swarm_raft_snapshot_index',
-      'The last entry that the latest snapshot covers',
+      'The last entry that the latest Raft snapshot covers',
       ({ raft: node }) => node.status().snapshotIndex,
     )
     raft('swarm_raft_members', 'The members of the Raft group', ({ raft: node }) => node.members().length)
@@ -248,13 +248,13 @@ export class DaemonMetrics {
       node.status().role === Role.leader ? 1 : 0,
     )
     for (const [table, plural] of objectCounts) {
-      raft(`swarm_manager_${plural}_total`, `The number of ${plural} in the cluster object store`, ({ store }) =>
+      raft(`swarm_manager_${plural}_total`, `How many ${plural} the swarm has`, ({ store }) =>
         store.view().count(table),
       )
     }
     new Gauge({
       name: 'swarm_manager_tasks_total',
-      help: 'The number of tasks in the cluster object store',
+      help: 'How many tasks the swarm has',
       labelNames: ['state'],
       registers,
       async collect() {

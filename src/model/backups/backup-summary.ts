@@ -45,7 +45,7 @@ export function describeBackups(summary: BackupSummary, nowMs: number): BackupLi
   else if (State === 'off') add('note', 'idle', 'backups are off')
   else if (State === 'failed') add('note', 'bad', `BACKUP FAILED: ${error}`)
   else if (State === 'overdue') add('note', 'bad', 'BACKUP OVERDUE')
-  else if (State === 'held') add('note', 'warning', 'backups are on hold, because the swarm was restored')
+  else if (State === 'held') add('note', 'warning', 'backups are paused, because the swarm was restored')
   else if (State === 'waiting' && Missing.length === 0) add('note', 'busy', 'the first backup is due')
   const remedy = State === 'none' ? ': run "skep backup setup"' : State === 'waiting' ? ' yet' : ''
   if (Missing.length > 0) add('note', 'warning', `no backup of ${listSome(Missing)}${remedy}`)

@@ -39,7 +39,7 @@ export interface StackRestore extends RestoreOrder {
   /** The name under which nodes keep the staged data. */
   restoreId: string
   phase: RestorePhase
-  /** Why it has failed, or what holds it up. */
+  /** Why it has failed, or what it waits for. */
   error: string
   backupTimeMs: number
   startedAtMs: number

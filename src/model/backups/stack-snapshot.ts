@@ -29,7 +29,7 @@ export interface StackSnapshot {
   /** The revision before which it was taken. It is 0 for a fork and a removal. */
   beforeRevision: number
   state: SnapshotState
-  /** Why it has failed or is gone, or what holds it up. */
+  /** Why it has failed or is gone, or what it waits for. */
   error: string
   /** The name under which the nodes keep its data. Each attempt has a new one, so that two moments never mix. */
   keptId: string

@@ -7,6 +7,8 @@ export type Repository =
   | { kind: 'sftp'; text: string; user: string; host: string; port: string }
 
 const forms = 'use /DIRECTORY, s3:https://HOST/BUCKET[/PATH], sftp:USER@HOST:PATH or sftp://USER@HOST:PORT//PATH'
+const s3Form =
+  'write "s3:", your provider\'s endpoint and then the bucket, as in s3:https://s3.eu-west-1.amazonaws.com/BUCKET'
 const host = String.raw`[a-zA-Z0-9][\w.-]*|\[[0-9a-fA-F:]+\]`
 const user = String.raw`\w[\w.-]*`
 const s3Pattern = new RegExp(String.raw`^s3:(?:https?://)?(?:${host})(?::\d{1,5})?/[\w.-]+(?:/[^?#@]*)?$`)
@@ -24,6 +26,7 @@ export function parseRepository(given: string): Repository {
   if (text.length > 1024 || /\p{Cc}/u.test(text)) throw invalid(`invalid repository: ${forms}`)
   if (text.startsWith('/')) return { kind: 'directory', text }
   if (s3Pattern.test(text)) return { kind: 's3', text }
+  if (/^(s3|https?):[^@]*$/.test(text)) throw invalid(`invalid repository: ${s3Form}`)
   const found = sftpPatterns.map((pattern) => pattern.exec(text)?.groups).find(Boolean)
   if (!found) throw invalid(`invalid repository: ${forms}, and put passwords into the credentials`)
   const address = (found['host'] ?? '').replace(/^\[|\]$/g, '')

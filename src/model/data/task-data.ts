@@ -106,7 +106,7 @@ export function findUncoveredPaths(declared: readonly string[], targets: readonl
 export function describeData({ kind, source, target }: Pick<TaskData, 'kind' | 'source' | 'target'>): string {
   if (kind === 'imageVolume') return `the image's volume at ${target}`
   if (kind === 'anonymous') return `the anonymous volume at ${target}`
-  if (kind === 'cluster') return `the cluster volume ${source}`
+  if (kind === 'cluster') return `the CSI volume ${source}`
   if (kind === 'path') return `the path ${source}`
   if (kind !== 'directory') return `the volume ${source}`
   return source.includes('/') ? `the directory ${source}` : `the directory of the volume ${source}`

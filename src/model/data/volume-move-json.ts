@@ -225,7 +225,7 @@ export function moveActivity(move: VolumeMoveJson): string {
     queued: 'queued',
     checking: 'checking the nodes',
     copying: `copying ${humanSize(move.TotalBytes, 3)} to ${target}`,
-    stopping: services === '' ? 'holding the volume' : `stopping ${services}`,
+    stopping: services === '' ? 'locking the volume' : `stopping ${services}`,
     finishing: 'copying what has changed',
     switched: `switching to ${target}`,
     done: move.Takeover ? `taken over by ${move.TargetName}` : `moved to ${target}`,

@@ -1,9 +1,11 @@
+import type { ProblemCheck } from './problem-families.js'
+
 /** One kind of problem. Scripts and alert rules match on codes, so a released one keeps its name and meaning. */
 export interface ProblemKind {
   /** The part of doctor's report that shows it. Nodes find those of `host` themselves, and the leader all others. */
   section: 'host' | 'between' | 'services'
-  /** The name of the check in doctor's report. */
-  check: string
+  /** The name of the check in doctor's report, which also decides the family. */
+  check: ProblemCheck
   /** One sentence for the manual. */
   meaning: string
   /** For the manual, and for a problem that has no remedy of its own. */
@@ -172,7 +174,8 @@ export const problemCodes = {
     section: 'services',
     check: 'source',
     meaning: 'The git repository or branch that a stack follows cannot be read.',
-    remedy: 'Fix the cause that the message names, and run "skep stack sync STACK".',
+    remedy:
+      'Check the address of the repository, the branch, and the token or deploy key. Then run "skep stack sync STACK".',
   },
   'commit-failed': {
     section: 'services',
@@ -197,7 +200,7 @@ export const problemCodes = {
     check: 'images',
     meaning: 'The registry does not give the digest of a tag that a service follows.',
     remedy:
-      'If the login has expired, deploy with one that lasts: --with-registry-auth, or DOCKER_AUTH_CONFIG for a followed stack.',
+      'If the login has expired, log in with a token that lasts, and deploy again. Swarm commands need --with-registry-auth for that, and a followed stack needs DOCKER_AUTH_CONFIG.',
   },
   'image-available': {
     section: 'services',
@@ -208,7 +211,7 @@ export const problemCodes = {
   'image-waiting': {
     section: 'services',
     check: 'images',
-    meaning: 'A new image behind a followed tag is held, has failed before, or is refused.',
+    meaning: 'A new image behind a followed tag waits for the end of a hold, has failed before, or is refused.',
     remedy: 'Fix the cause, or push another image. The update is tried again.',
   },
   'expiry-unfinished': {
@@ -262,7 +265,7 @@ export const problemCodes = {
   'volume-move': {
     section: 'services',
     check: 'volume move',
-    meaning: 'The move of a volume has failed or waits, or a promotion has left writes behind.',
+    meaning: 'The move of a volume has failed or waits, or the promotion of a standby copy has left writes behind.',
     remedy: 'See "skep volume moves".',
   },
   'backup-late': {
@@ -650,13 +653,14 @@ export const problemCodes = {
     section: 'host',
     check: 'swarm',
     meaning:
-      'One manager has forced a new cluster or booted from an older disk, and the others go on with the former swarm.',
+      'One manager has forced a new swarm or booted from an older disk, and the others go on with the former swarm.',
     remedy: 'Choose one swarm. "skep doctor" on the dropped managers names the commands.',
   },
   'swarm-state-set-aside': {
     section: 'host',
     check: 'swarm',
-    meaning: 'A manager that a forced new cluster has dropped has joined it, and keeps its former state.',
+    meaning:
+      'A manager was dropped by --force-new-cluster and has joined the new swarm. Its former state is still on its disk.',
     remedy: 'If nothing is missing from the swarm, remove the directory that the problem names.',
   },
   'host-fault': {

@@ -20,7 +20,7 @@ export function storageOf(task: StorageUser, { type, source }: MountSpec): Stora
   if (source === '') return undefined
   const name = filledIn(source, task)
   if (type === 'volume') return { key: `volume ${name}`, title: `the volume ${name}` }
-  if (type === 'cluster') return { key: `cluster ${name}`, title: `the cluster volume ${name}` }
+  if (type === 'cluster') return { key: `cluster ${name}`, title: `the CSI volume ${name}` }
   // Unrelated services bind the same sockets and directories. A service that is created again has its old name.
   if (type === 'bind') return { key: `bind ${task.serviceAnnotations.name} ${name}`, title: `the path ${name}` }
   return undefined

@@ -22,7 +22,7 @@ export const containerSettings = {
     label: stopOnDisconnectLabel,
     on: 'container',
     since: '0.2.0',
-    help: 'stops a task whose node is [cut off](cluster.md#network-partitions) for this long',
+    help: 'stops a task whose node is [cut off](swarm.md#network-partitions) for this long',
     parse: parseStopOnDisconnectMs,
     respell: respellDuration,
     flag: {
@@ -65,7 +65,7 @@ export const containerSettings = {
     on: 'container',
     since: '0.1.0',
     isForAgents: true,
-    help: '[blocks images](images.md#block-vulnerable-images) with vulnerabilities of this severity or higher',
+    help: '[blocks images](../advanced/scanning.md#block-vulnerable-images) with vulnerabilities of this severity or higher',
     parse: (text, label) => parseSeverity(text, ` in the label ${label}`),
     respell: lowerCase,
     acceptsWrongValue: true,

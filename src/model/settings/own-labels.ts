@@ -95,7 +95,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
   own(replacedPathLabel, 'volume', '0.5.0', 'the path whose place it takes'),
   own(keptAsideLabel, 'volume', '0.2.0', "an [old copy](volumes.md#old-copies)'s original name"),
   own(keptUntilLabel, 'volume', '0.2.0', 'when an old copy is deleted'),
-  own(supersededLabel, 'volume', '0.2.0', 'time of the snapshot that replaced an old copy'),
+  own(supersededLabel, 'volume', '0.2.0', 'time of the standby copy that replaced an old copy'),
   own(changedLaterLabel, 'volume', '0.2.0', 'whether an old copy has writes that were lost in a failover'),
   own(rebootLabel, 'node', '0.3.0', 'the state of its reboot'),
   own(dockerNodeIdLabel, 'node', '0.3.0', "its ID in Docker's swarm"),

@@ -49,7 +49,7 @@ export const serviceSettings = {
     on: 'service',
     since: '0.2.0',
     isForAgents: false,
-    help: "`auto` or `off`: [rebalancing](cluster.md#rebalancing); overrides the swarm's setting",
+    help: "`auto` or `off`: [rebalancing](swarm.md#rebalancing); overrides the swarm's setting",
     parse: (text, label) => parseWord(text, label, 'rebalance mode', ['auto', 'off']),
     flag: {
       name: 'rebalance',
@@ -173,11 +173,11 @@ export const serviceSettings = {
     on: 'service',
     since: '0.2.0',
     isForAgents: false,
-    help: '`stay` or `fresh`: whether a task [waits for the node](volumes.md#placement) that holds its volume or bound directory',
+    help: '`stay` or `fresh`: whether a task [waits for the node](volumes.md#placement) that has its volume or bound directory',
     parse: (text, label) => parseWord(text, label, 'volume policy', ['stay', 'fresh']),
     flag: {
       name: 'volume-policy',
-      help: 'Wait for the node that holds a local volume, or start anywhere ("stay", "fresh")',
+      help: 'Wait for the node that has a local volume, or start anywhere ("stay", "fresh")',
       shownDefault: '"stay"',
     },
     feature: { name: '--volume-policy stay', isUsed: (text) => /^\s*stay\s*$/i.test(text) },

@@ -87,7 +87,7 @@ export const volumeSettings = {
     on: 'volume',
     since: '0.2.0',
     isForAgents: true,
-    help: 'how long a [snapshot](backups.md#snapshots) may pause containers',
+    help: 'how long a [backup or copy](backups.md#snapshots) may pause containers',
     parse: (text) => parseMaxPauseMs(text),
     acceptsWrongValue: true,
     feature: false,

@@ -98,7 +98,7 @@ export interface AppliedChange {
   warnings: string[]
 }
 
-/** The effects that a change would have on the cluster now. */
+/** The effects that a change would have on the swarm now. */
 export interface ChangePlan extends StackRemarks {
   /** Equal for the same changes of the same objects. It differs once somebody else has changed one of the objects. */
   id: string
@@ -199,7 +199,7 @@ export function outdatedPlan(seenId: string, presentId?: string): StatusError {
   const remedy = presentId === undefined ? 'See the new plan with --plan' : `See the new plan ${presentId} with --plan`
   return new StatusError(
     'conflict',
-    `this is no longer plan ${seenId}, because the cluster, the file or an image has changed. ${nothingChanged} ${remedy}`,
+    `this is no longer plan ${seenId}, because the swarm, the file or an image has changed. ${nothingChanged} ${remedy}`,
     { errorCode: 'changes-refused' },
   )
 }

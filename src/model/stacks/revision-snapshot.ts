@@ -18,7 +18,7 @@ export interface RevisionSnapshotJson {
   Bytes: number
   /** How long the stack's containers were frozen. */
   PauseMs: number
-  /** Why it has failed or is gone, or what holds it up. */
+  /** Why it has failed or is gone, or what it waits for. */
   Error: string
 }
 

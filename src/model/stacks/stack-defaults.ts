@@ -11,4 +11,4 @@ export function explainOlderManagers(older: readonly string[]): string {
 
 /** Tells users what the defaults mean for a stack as a whole. */
 export const stackDefaultsText =
-  'it goes back if a service fails, and what its file no longer has is removed, except data'
+  'a failed deployment is rolled back, and what you delete from the Compose file is removed, except data'

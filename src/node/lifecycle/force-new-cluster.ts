@@ -23,7 +23,7 @@ export async function loadKnownState(node: Participation, log: Logger): Promise<
   if (known) return known
   const { folder } = node.files
   if (!(await node.files.hasRemains())) {
-    log.warn(`no state of a swarm found for the new cluster: creating an empty one (looked in ${folder})`)
+    log.warn(`no state of a swarm found for --force-new-cluster: creating an empty one (looked in ${folder})`)
     return undefined
   }
   throw unavailable(`${folder} has files of a swarm but no state.json: complete the copy, or remove it`)
@@ -39,7 +39,7 @@ export async function forceNewCluster(
 ): Promise<string> {
   const identity = await NodeIdentity.load(node.identityDeps())
   if (!identity) throw unavailable('the certificate of this node is missing')
-  if (identity.role !== NodeRole.manager) throw unavailable('only a manager can make a new cluster of its state')
+  if (identity.role !== NodeRole.manager) throw unavailable('only a manager can make a new swarm of its state')
   await checkRecordedRelease(node.disk)
   const state: SwarmState = {
     ...addresses,

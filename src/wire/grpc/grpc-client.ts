@@ -425,7 +425,7 @@ function managerOf(clusterId: string | undefined): (host: string, certificate: P
     const identity = identityOfSubject(certificate.subject)
     if (identity?.role !== 'manager') return new Error('the server has no certificate of a manager')
     if (clusterId !== undefined && identity.clusterId !== clusterId)
-      return new Error('the server is a manager of another cluster')
+      return new Error('the server is a manager of another swarm')
     return undefined
   }
 }

@@ -359,7 +359,7 @@ function requireRole(roles: readonly CallerRole[], caller: Caller | undefined, p
   if (!caller) {
     throw new StatusError(
       'unauthorized',
-      `${path} needs a certificate of this cluster; the caller has none, or one that is expired or from another cluster`,
+      `${path} needs a certificate of this swarm; the caller has none, or one that is expired or from another swarm`,
     )
   }
   if (!roles.includes(caller.role)) {

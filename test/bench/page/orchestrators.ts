@@ -5,9 +5,10 @@ import { formatFactor, formatList, formatValue, isWorse, joinBlocks, titleOf } f
 import type { PageRun } from './page-run.js'
 
 const peerNames = ['Swarm', 'Nomad', 'Kubernetes']
-/** The rows of a table are sorted by these figures. The README has only the first three. */
+/** The rows of a table are sorted by these figures. */
 const figureOrder = ['time', 'memory', 'CPU', 'anonymous memory', 'CPU time']
-const readmeFigures = figureOrder.slice(0, 3)
+const headlines =
+  /^(from no daemon to the first answer|0 to \d+ replicas|replace all \d+ replicas|at rest with [1-9]\d* replicas, memory)$/
 
 const changes = [
   [
@@ -40,7 +41,7 @@ export function renderOrchestrators(run: PageRun): string {
     '## Beside Swarm, Nomad and Kubernetes',
     'Each system runs the same web server on one host. A step ends when a client outside has got the expected page from every replica. CPU is that of the whole ' +
       'system: at rest as a share of one core, and for a step until 6 s after it. Memory is the PSS of all processes but the replicas. The best figure is bold.',
-    renderTable(run, figureOrder),
+    renderTable(run, rowsOf(run), peerNames),
     describeBlocked(run),
     formatTable(['system', 'changes from the defaults'], changes),
     formatList(causes),
@@ -49,7 +50,7 @@ export function renderOrchestrators(run: PageRun): string {
 
 /** The losses in that section's table, without repeating its figures. */
 export function listOrchestratorLosses(run: PageRun): string[] {
-  return rowsOf(run, figureOrder).flatMap((row) => {
+  return rowsOf(run).flatMap((row) => {
     const winners = [...row.peers].flatMap(([name, value]) =>
       value !== undefined && isWorse(row.skep, value, row.unit) ? [`${formatFactor(row.skep, value)} ${name}'s`] : [],
     )
@@ -61,11 +62,13 @@ export function listOrchestratorLosses(run: PageRun): string[] {
 export function renderReadmeTable(run: PageRun): string {
   const { machine, versions } = run
   return joinBlocks(
-    renderTable(run, readmeFigures),
-    `One host with ${machine.cores} cores, Docker ${versions['Docker']}, Nomad ${versions['Nomad']} and Kubernetes ${versions['Kubernetes']}. ` +
-      'Each system replaces all replicas at once, and skep, Swarm and Nomad restart without a delay. skep runs crun, the others runc.\n' +
-      'Nomad has smaller reservations, no `min_healthy_time` and no cloud fingerprints. Kubernetes is the upstream programs without kube-proxy, DNS and RBAC, not k3s.\n' +
-      '[Performance](docs/reference/performance.md) has all changes, more figures, and every loss of that run.',
+    renderTable(
+      run,
+      rowsOf(run).filter((row) => headlines.test(titleOf(row))),
+      ['Swarm'],
+    ),
+    `Measured in one run on one host with ${machine.cores} cores, beside Docker ${versions['Docker']}. ` +
+      '[Performance](docs/reference/performance.md) has the method, Nomad and Kubernetes, and every figure in which skep loses.',
   )
 }
 
@@ -73,13 +76,13 @@ function comparisonsOf({ results }: PageRun): Comparison[] {
   return compare(results['peers']?.figures ?? [], '')
 }
 
-function rowsOf(run: PageRun, figures: readonly string[]): Comparison[] {
-  return figures.flatMap((name) => comparisonsOf(run).filter(({ figure }) => figure === name))
+function rowsOf(run: PageRun): Comparison[] {
+  return figureOrder.flatMap((name) => comparisonsOf(run).filter(({ figure }) => figure === name))
 }
 
-function renderTable(run: PageRun, figures: readonly string[]): string {
-  const rows = rowsOf(run, figures).map((row) => {
-    const values = [row.skep, ...peerNames.map((name) => row.peers.get(name))]
+function renderTable(run: PageRun, comparisons: readonly Comparison[], peers: readonly string[]): string {
+  const rows = comparisons.map((row) => {
+    const values = [row.skep, ...peers.map((name) => row.peers.get(name))]
     const cells = values.map((value) => {
       if (value === undefined) return 'failed'
       const isBest = values.every((other) => other === undefined || !isWorse(value, other, row.unit))
@@ -89,7 +92,7 @@ function renderTable(run: PageRun, figures: readonly string[]): string {
   })
   const isComplete = run.results['peers']?.failures.length === 0
   return joinBlocks(
-    rows.length > 0 ? formatTable(['', 'skep', ...peerNames], rows) : '',
+    rows.length > 0 ? formatTable(['', 'skep', ...peers], rows) : '',
     isComplete ? '' : '**The benchmark has not measured all systems in all steps.**',
   )
 }

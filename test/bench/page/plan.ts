@@ -90,7 +90,7 @@ export const plan: readonly PlannedBench[] = [
     seconds: 45,
     title: 'reverse proxy',
     shows: /HTTPS, CPU per/,
-    note: "skep's proxy pays for its [retries](https.md#retries): it buffers each request, and opens a new connection for each POST.",
+    note: "skep's proxy opens a new connection for each POST, so that [none is lost](https.md#retries) when a server closes an idle one, as nginx does in a reload. Plain HAProxy reuses connections and takes that risk. Most of the difference is that connection, as the same HAProxy with `option http-server-close` shows.",
   },
   {
     name: 'move',

@@ -19,7 +19,7 @@ export function renderSizes(figures: readonly Figure[]): string {
     '## Larger swarms',
     'What one service costs beside many others. The update replaces one task at a time, without a monitoring period. CPU is that of the daemons. ' +
       'Rest is measured from 3 to 13 s after the other services were deployed or removed, so it includes the last of that work. ' +
-      '[Simulated nodes](cluster.md#large-swarms) run no containers, and only their manager is measured.',
+      '[Simulated nodes](../advanced/large-swarms.md) run no containers, and only their manager is measured.',
     formatTable(
       ['', 'one service alone', 'a tenth of the size', 'full size'],
       [...rows].map(([title, cells]) => [title, ...cells]),

@@ -128,7 +128,7 @@ describe('the sealed copy of a backup', function () {
     using outside = new PacketCapture(lab.outside.netns)
     using onNode = new PacketCapture(host.netns)
     const output = await skep('backup', 'test', 'shop')
-    assert.match(output, /app runs without the log driver syslog, published ports\./)
+    assert.match(output, /In the test copy, app runs without the log driver syslog, published ports\./)
     assert.match(output, /agent runs without the network host\./)
     assert.match(output, /of shop, from .*, was restored and works/)
     await assertNothingIsLeft()

@@ -89,7 +89,7 @@ describe('one of three managers that goes back to an earlier release', function 
     assert.notEqual((await old.trySkep('service', 'rm', 'db')).code, 0)
     await second.restart()
     await waitForProblem()
-    assert.doesNotMatch(oldLog(), /this manager leads the cluster/)
+    assert.doesNotMatch(oldLog(), /this manager leads the /)
     assert.deepEqual(await containerIds(old), containers)
   })
 
@@ -127,7 +127,7 @@ describe('one of three managers that goes back to an earlier release', function 
       () => /cannot change the role/.test(oldLog()),
       slowly,
     )
-    assert.doesNotMatch(oldLog(), /this manager leads the cluster/)
+    assert.doesNotMatch(oldLog(), /this manager leads the /)
     await old.upgrade()
     await allWell(old, 60_000)
   })

@@ -2,47 +2,38 @@ import { strict as assert } from 'node:assert'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
-import { exec } from '#sys/exec.js'
+import { exec, execOk } from '#sys/exec.js'
+import { excerptDemo } from '../../../examples/demo/excerpt.js'
 import { Lab } from '../../lab/lab.js'
-import { startDashboard } from '../../support/dashboard/dashboard-process.js'
+import { skipWithoutApplicationImages } from '../../support/images/application-images.js'
 
 const root = join(import.meta.dirname, '../../..')
 const demo = (...args: string[]) =>
   exec(process.execPath, ['--import', 'tsx', join(root, 'examples/demo/demo.ts'), ...args], { cwd: root })
 
 describe('the demo', function () {
-  this.timeout(120_000)
+  this.timeout(600_000)
   let name = ''
 
+  before(function () {
+    skipWithoutApplicationImages(this)
+  })
   after(async () => {
     await demo('down')
     assert.ok(!Lab.names().includes(name), 'the demo is taken down')
   })
 
-  it('shows a swarm of three hosts, an update without a failed request, and a page by https', async () => {
+  it('deploys the shop, restores a backup, survives a broken version, undoes a mistake and adds a host', async () => {
     const { code, stdout, stderr } = await demo('up')
     assert.equal(code, 0, `${stdout}\n${stderr}`)
-    assert.match(stdout, /h1\s+Ready\s+Active\s+Leader/)
-    assert.doesNotMatch(stdout, /h[23]# skep (load|build)/)
-    assert.match(stdout, /web:2 +h3 /)
-    assert.equal(stdout.match(/http:\/\/10\.77\.0\.\d:8080\/ +version 1 on /g)?.length, 3)
-    for (const from of [
-      'from outside by the published port of every host',
-      'from a container by the name of the service',
-    ]) {
-      const [, failed, first, second] =
-        new RegExp(`${from}:\\s+\\d+ requests, (\\d+) failed \\(version 1: (\\d+), version 2: (\\d+)\\)`).exec(
-          stdout,
-        ) ?? []
-      assert.ok(Number(first) > 0, `the old version was seen ${from}`)
-      assert.ok(Number(second) > 0, `the new version was seen ${from}`)
-      assert.equal(failed, '0', from)
-    }
-    assert.equal(stdout.match(/h\d +https:\/\/hello\.localhost\/ +Hello from skep/g)?.length, 3)
+    // The excerpt has the outcome of each step before the last, and throws if one is missing.
+    assert.equal(excerptDemo(stdout).at(-1), '✔ The orders are back: honey and wax.')
+    assert.match(stdout, /^✔ h2 serves https:\/\/shop\.localhost too/m)
 
-    const [, offeredHost = ''] = /dist\/skep -H (\S+) dashboard\n\nTake it down/.exec(stdout) ?? []
-    await using dashboard = await startDashboard(offeredHost)
-    assert.equal((await fetch(await dashboard.takeSignInUrl())).status, 200)
+    const connect = (await demo('env')).stdout
+    assert.match(connect, /^export DOCKER_HOST=unix:\/\/.*\/h1\//m)
+    const history = await execOk('sh', ['-c', `${connect}dist/skep stack history shop`], { cwd: root })
+    assert.match(history, /^2 .* failed /m)
 
     name = /unix:\/\/\S+\/(sklab-[^/]+)\//.exec(stdout)?.[1] ?? ''
     assert.ok(Lab.names().includes(name), 'the demo goes on')
@@ -64,7 +55,7 @@ describe('the demo', function () {
     const ended = once(child, 'exit')
     for await (const chunk of child.stdout.setEncoding('utf8')) {
       name = /unix:\/\/\S+\/(sklab-[^/]+)\//.exec(String(chunk))?.[1] ?? name
-      if (String(chunk).includes('swarm init')) child.kill('SIGINT')
+      if (String(chunk).includes('h1# skep swarm init')) child.kill('SIGINT')
     }
     assert.deepEqual(await ended, [130, null])
     assert.ok(!Lab.names().includes(name), 'nothing is left')

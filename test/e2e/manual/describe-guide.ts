@@ -14,31 +14,41 @@ const resticDirectory = 'cheap-restic'
 /** A daemon starts in its host's directory, which is in the lab's. */
 const preferLabRestic = `PATH=\${PWD%/*}/${resticDirectory}:$PATH exec "$@"`
 
+interface GuideOptions {
+  /** How many hosts run skep. Each costs seconds of CPU, so ask only for those that the page needs. */
+  hosts?: number
+  /** How many of them are in the swarm when the page begins. `host1` is its manager. */
+  joined?: number
+  /** Runs before the page, for example to load an image that the lab's mirror lacks. */
+  prepare?: (lab: Lab, context: Mocha.Context) => Promise<void>
+}
+
 /** Defines the test of a guide that needs only a swarm. Each guide has its own file, so that they run side by side. */
-export function describeGuide(guide: string): void {
-  describe('a guide, followed on a manager and two workers', function () {
+export function describeGuide(guide: string, { hosts = 3, joined = hosts, prepare }: GuideOptions = {}): void {
+  describe(`a guide, followed on ${hosts === 1 ? 'one host' : `${hosts} hosts`}`, function () {
     this.timeout(900_000)
     let pages: PageLab
 
     beforeEach(async () => {
-      pages = await PageLab.create({ daemon: ['sh', '-c', preferLabRestic, 'sh', ...builtDaemon] })
+      pages = await PageLab.create({ hosts, daemon: ['sh', '-c', preferLabRestic, 'sh', ...builtDaemon] })
     })
     afterEach(async function () {
       if (this.currentTest?.state === 'failed') await printLogs(pages.lab, 10)
       await pages?.lab.close()
     })
 
-    it(`prints what ${guide} shows`, async () => {
+    it(`prints what ${guide} shows`, async function () {
       const { lab } = pages
       const manager = lab.host(1)
       const text = readFileSync(join(repositoryRoot, guide), 'utf8')
       if (text.includes('# skep backup setup')) useCheapResticKeys(lab)
       await startWithPublicImages(lab, text)
       await manager.skep('swarm', 'init')
-      for (const worker of lab.hosts.slice(1)) await joinSwarm(worker, manager)
+      for (const worker of lab.hosts.slice(1, joined)) await joinSwarm(worker, manager)
       await eventually('all nodes are ready', async () =>
         (await nodes(manager)).every(({ status }) => status === 'Ready'),
       )
+      await prepare?.(lab, this)
       await pages.follow(guide)
     })
   })

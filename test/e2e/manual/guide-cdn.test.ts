@@ -29,7 +29,7 @@ describe('the guide for a CDN, with nginx as the CDN and pebble as the authority
   let originRoot: Issued
 
   const addRoutes = (...routes: string[]): Promise<string> =>
-    host.skep('service', 'update', '-d', ...routes.flatMap((route) => ['--http-add', route]), 'shop')
+    host.skep('service', 'update', '-d', ...routes.flatMap((route) => ['--http-add', route]), 'shop_web')
   const visit = (name: string): Promise<string> =>
     host.runOk('curl', ['-fsSL', '--max-redirs', '5', '--noproxy', '*', '--cacert', cdn.rootPath, `https://${name}/`])
   const waitForSite = (name: string): Promise<boolean> =>
@@ -71,22 +71,23 @@ describe('the guide for a CDN, with nginx as the CDN and pebble as the authority
 
   it(`prints what ${guide} shows`, async () => {
     const home = join(host.folder, 'home')
+    const project = join(pages.lab.folder, 'root/home')
     const { pem, keyPem } = await issueCertificate('shop.example.com', originRoot, 90 * 86_400_000)
     const files = {
-      '.curlrc': `cacert = "${cdn.rootPath}"\nnoproxy = "*"`,
       'origin.pem': pem,
       'origin.key': keyPem,
       'origin-root.pem': originRoot.pem,
       'token.txt': 'token',
     }
     mkdirSync(home, { recursive: true })
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(home, name), `${text}\n`)
+    writeFileSync(join(home, '.curlrc'), `cacert = "${cdn.rootPath}"\nnoproxy = "*"\n`)
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(project, name), `${text}\n`)
     cdn.choose('wiki.example.com', 'tunnel')
-    await pages.follow(guide, home)
+    await pages.follow(guide, project)
   })
 
   it('has doctor and the trace tell a working site from a redirect loop', async () => {
-    await addRoutes('shop.example.com=80 cert=shop_cert')
+    await addRoutes('shop.example.com=80 cert=shop_tls')
     await waitForSite('shop.example.com')
     await waitForOutput('doctor', /ok +routes +proxies, names and certificates work/)
     cdn.choose('shop.example.com', 'flexible')

@@ -1,3 +1,3 @@
 import { describeGuide } from './describe-guide.js'
 
-describeGuide('docs/guides/databases.md')
+describeGuide('docs/guides/databases.md', { hosts: 2 })

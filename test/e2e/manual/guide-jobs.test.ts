@@ -1,3 +1,3 @@
 import { describeGuide } from './describe-guide.js'
 
-describeGuide('docs/guides/jobs.md')
+describeGuide('docs/guides/jobs.md', { hosts: 1 })

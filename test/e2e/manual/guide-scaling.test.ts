@@ -1,3 +1,3 @@
 import { describeGuide } from './describe-guide.js'
 
-describeGuide('docs/guides/scaling.md')
+describeGuide('docs/guides/scaling.md', { hosts: 1 })

@@ -1,3 +1,3 @@
 import { describeGuide } from './describe-guide.js'
 
-describeGuide('docs/guides/secrets.md')
+describeGuide('docs/guides/secrets.md', { hosts: 1 })

@@ -1,3 +1,3 @@
 import { describeGuide } from './describe-guide.js'
 
-describeGuide('docs/guides/stacks.md')
+describeGuide('docs/guides/stacks.md', { hosts: 1 })

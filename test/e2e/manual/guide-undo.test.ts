@@ -1,3 +1,3 @@
 import { describeGuide } from './describe-guide.js'
 
-describeGuide('docs/guides/undo.md')
+describeGuide('docs/guides/undo.md', { hosts: 1 })

@@ -336,7 +336,7 @@ describe('a service on three hosts', function () {
       await lab.host(3).restart()
       await manager[client]('volume', 'update', '--availability', 'drain', 'data')
       await eventually('the next task waits, and says why', async () =>
-        (await tasks(manager, 'db')).some(({ Status }) => Status.Err?.includes('cluster volume data is drained')),
+        (await tasks(manager, 'db')).some(({ Status }) => Status.Err?.includes('CSI volume data is drained')),
       )
       await eventually('nobody has it', async () => (await inspect(published)) === '')
       await manager[client]('volume', 'rm', 'data')

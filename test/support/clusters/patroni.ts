@@ -38,7 +38,7 @@ async function exceedKeptWal(application: Application): Promise<void> {
   assert.fail(`the primary still has the WAL segment ${first}`)
 }
 
-/** The example, unchanged but for the place of its backups and the amount of WAL that it keeps. */
+/** The example, unchanged but for the amount of WAL that it keeps. */
 export const patroni = {
   name: 'Patroni',
   stack: 'pg',
@@ -46,10 +46,9 @@ export const patroni = {
   makeImage: debianWithPatroni,
   writeFiles(directory) {
     cpSync(join(repositoryRoot, 'examples/postgres-ha'), directory, { recursive: true })
-    replaceInFile(join(directory, 'compose.yml'), { '/mnt/backups': join(directory, '..') })
     replaceInFile(join(directory, 'patroni.yml'), { 'size: 2GB': 'size: 32MB', 'size: 10GB': 'size: 64MB' })
   },
-  secrets: { pg_password: `${password}\n`, pg_restic: 'RESTIC_PASSWORD=correct horse\n' },
+  secrets: { pg_password: `${password}\n` },
   services: ['db', 'etcd'],
   quorums: [
     { members: threeMembers('db-'), port: 5432 },

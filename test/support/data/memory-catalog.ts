@@ -90,5 +90,5 @@ export class MemoryCatalog {
 }
 
 function refuseSnapshot(id: string): never {
-  throw notFound(`the repository has no snapshot ${id}`)
+  throw notFound(`the repository has no restic snapshot ${id}`)
 }

@@ -11,7 +11,7 @@ import { skipWithout } from '../skip.js'
 import type { ImageRecipe } from './busybox-image.js'
 import { postgresPrograms } from './postgres-image.js'
 import { publicRedis } from './public-images.js'
-import { publicPostgres } from './public-postgres.js'
+import { publicPostgres, wrapPostgres } from './public-postgres.js'
 
 type Files = NonNullable<ImageRecipe['files']>
 
@@ -19,12 +19,21 @@ type Files = NonNullable<ImageRecipe['files']>
 const unpacked = join(repositoryRoot, '.cache/application-images')
 
 export function skipWithoutApplicationImages(context: Mocha.Context): void {
-  if (!existsSync(unpacked)) skipWithout(context, '.cache/application-images', 'run scripts/setup.sh --long')
+  // The demo unpacks only the images of the shop.
+  if (!existsSync(join(unpacked, 'wordpress')))
+    skipWithout(context, '.cache/application-images', 'run scripts/setup.sh --long')
 }
 
 /** Each makes its image only when it is called, because an image takes up to 100 MB of memory. */
 export const shopImages: readonly (() => ImageRecipe)[] = [pythonWithDjango, () => publicPostgres('postgres:17'), redis]
 export const applicationImages: readonly (() => ImageRecipe)[] = [...shopImages, wordpress, mariadb]
+
+/** The shop's images wholly from Debian 13, so that the demo installs no database server on the machine. */
+export const demoImages: readonly (() => ImageRecipe)[] = [
+  pythonWithDjango,
+  () => wrapPostgres('postgres:17', '/usr/lib/postgresql/17/bin', readUnpacked('postgres')),
+  () => redis(readUnpacked('redis')),
+]
 
 function readUnpacked(name: string): Files {
   const directory = join(unpacked, name)
@@ -61,8 +70,8 @@ function pythonWithDjango(): ImageRecipe {
   return { name: 'python:3.13-slim', command: ['python3'], env: ['PIP_NO_INDEX=1'], files }
 }
 
-function redis(): ImageRecipe {
-  const recipe = publicRedis('redis:7')
+function redis(programs?: Files): ImageRecipe {
+  const recipe = publicRedis('redis:7', programs)
   const entrypoint = script(`[ "$1" = redis-server ] || exec "$@"\n${dropRights('redis', '/data')}\nexec "$@"`)
   const files = { ...recipe.files, ...withUser('redis'), '/entrypoint.sh': entrypoint }
   return { ...recipe, entrypoint: ['/entrypoint.sh'], exposedPorts: ['6379/tcp'], files }
@@ -117,7 +126,7 @@ innodb-buffer-pool-size = 16M
 innodb-log-file-size = 8M
 `
 
-function mariadb(): ImageRecipe {
+export function mariadb(): ImageRecipe {
   return {
     name: 'mariadb:11',
     entrypoint: ['/entrypoint.sh'],

@@ -26,8 +26,10 @@ function publicBusybox(name: string): ImageRecipe {
   return { name, command: ['sh'] }
 }
 
-export function publicRedis(name: string): ImageRecipe {
-  const files = filesWithLibraries(['/usr/bin/redis-server', '/usr/bin/redis-cli'])
+export function publicRedis(
+  name: string,
+  files = filesWithLibraries(['/usr/bin/redis-server', '/usr/bin/redis-cli']),
+): ImageRecipe {
   return { name, command: ['redis-server', '--protected-mode', 'no'], workingDir: '/data', volumes: ['/data'], files }
 }
 
@@ -48,7 +50,7 @@ export async function publicNginx(name: string): Promise<ImageRecipe> {
   }
 }
 
-const mirrorOf = (lab: Lab): string => withPort(lab.outside.publicAddress, 5000)
+export const mirrorOf = (lab: Lab): string => withPort(lab.outside.publicAddress, 5000)
 
 /** The flags with which skepd or dockerd pulls from the lab's mirror. */
 export function mirrorFlags(lab: Lab): string[] {

@@ -36,12 +36,15 @@ exec "$@"
  * has no health check.
  */
 export function publicPostgres(name: string): ImageRecipe {
-  const wrappers = ['postgres', 'initdb', 'pg_isready', 'pg_dumpall'].map(
+  const files = { ...postgresImage(name).files, ...filesWithLibraries([`${postgresPrograms()}/pg_dumpall`]) }
+  return wrapPostgres(name, postgresPrograms(), files)
+}
+
+/** Makes an image like Docker Hub's from the files of a PostgreSQL whose programs are in the directory `programs`. */
+export function wrapPostgres(name: string, programs: string, files: ImageRecipe['files']): ImageRecipe {
+  const wrappers = ['postgres', 'initdb', 'psql', 'pg_isready', 'pg_dump', 'pg_dumpall'].map(
     (program) =>
-      [
-        `/usr/bin/${program}`,
-        { content: `#!/bin/sh\nexec ${postgresPrograms()}/${program} "$@"\n`, mode: 0o755 },
-      ] as const,
+      [`/usr/bin/${program}`, { content: `#!/bin/sh\nexec ${programs}/${program} "$@"\n`, mode: 0o755 }] as const,
   )
   return {
     name,
@@ -52,8 +55,7 @@ export function publicPostgres(name: string): ImageRecipe {
     volumes: [dataDirectory],
     exposedPorts: ['5432/tcp'],
     files: {
-      ...postgresImage(name).files,
-      ...filesWithLibraries([`${postgresPrograms()}/pg_dumpall`]),
+      ...files,
       ...Object.fromEntries(wrappers),
       '/entrypoint.sh': { content: entrypoint, mode: 0o755 },
       '/etc/passwd': { content: 'root:x:0:0::/root:/bin/sh\npostgres:x:999:999::/var/lib/postgresql:/bin/sh\n' },

@@ -36,7 +36,7 @@ export function readBlocks(markdown: string): PageBlock[] {
  * such as `<!-- host1# COMMAND -->` is a command that readers do not see, to settle what the page leaves to chance.
  */
 export function readSteps(markdown: string): (PageCommand | PageFile)[] {
-  const uncommented = markdown.replaceAll(/^<!-- (host\d# .*) -->$/gm, '```console\n$1\n…\n```')
+  const uncommented = markdown.replaceAll(/^<!-- ((?:host\d#|laptop\$) .*) -->$/gm, '```console\n$1\n…\n```')
   return readBlocks(uncommented).flatMap(({ language, title, text }): (PageCommand | PageFile)[] => {
     if (title !== undefined) return [{ path: title, content: text }]
     return language === 'console' ? text.split(/^(?=host\d# |laptop\$ )/m).map(readCommand) : []

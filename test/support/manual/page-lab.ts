@@ -15,7 +15,7 @@ import { runInPageShell, timedOutCode } from './page-shell.js'
  */
 const repeatable = [
   /^curl (?!(.* )?(-d|--data\S*|-X) )/,
-  /^skep (--node \S+ )?(\w+ )?(ls|ps|inspect|logs|services|runs|stats|moves|backups|trace|ca|doctor)( |$)/,
+  /^skep (--node \S+ )?(\w+ )?(ls|ps|inspect|logs|services|runs|stats|moves|backups|trace|ca|doctor|status)( |$)/,
   /^skep (--node \S+ )?(volume|secret|config|network) rm /,
   /^skep (service )?exec (\S+ (cat|wget|nslookup) |(?!.*\b(insert|create)\b).*\bselect )/i,
 ]
@@ -38,8 +38,13 @@ const renameHost =
 export class PageLab {
   /** The token and address of the last join command that was printed. A reader pastes these. */
   private joinArguments = ''
-  private readonly root: string
+  /** The real ids of backups, by those that the page shows. A reader pastes these too. */
+  private readonly backupIds = new Map<string, string>()
+  /** The directory that has the pages' files. */
+  readonly root: string
   private ssh: SshHosts | undefined
+  /** Runs before each command of a page, and returns the command with the lab's values in place of the reader's. */
+  adaptCommand: (command: string) => string | Promise<string> = (command) => command
 
   private constructor(readonly lab: Lab) {
     this.root = join(lab.folder, 'root')
@@ -57,8 +62,14 @@ export class PageLab {
     // The page's shell cannot write to /tmp, where skep would put the socket.
     this.ssh = await SshHosts.create(this.lab, sshd, `ControlPath ${this.root}/login-%h`)
     for (const host of this.lab.hosts) this.ssh.write(host, { 'usr/bin/skep': skepScript })
-    writeFileSync(join(this.root, 'hosts'), this.lab.hosts.map(({ ipv4, n }) => `${ipv4} host${n}\n`).join(''))
+    this.setLaptopNames()
     return this.ssh
+  }
+
+  /** Writes the laptop's /etc/hosts, with the lab's hosts and these further lines. */
+  setLaptopNames(...lines: string[]): void {
+    const hosts = this.lab.hosts.map(({ ipv4, n }) => `${ipv4} host${n}`)
+    writeFileSync(join(this.root, 'hosts'), `${[...hosts, ...lines].join('\n')}\n`)
   }
 
   /** Copies an example's files, with the lab's paths for the host directories in them. Returns the copy's directory. */
@@ -86,7 +97,9 @@ export class PageLab {
         continue
       }
       const timeoutMs = mismatches.length === 0 ? settleTimeoutMs : settleTimeoutAfterMismatchMs
-      const { code, printed, isAsShown } = await this.runUntilSettled(step, directory, timeoutMs)
+      const command = await this.adaptCommand(step.command)
+      const { code, printed, isAsShown } = await this.runUntilSettled({ ...step, command }, directory, timeoutMs)
+      directory = join(directory, /^cd ([\w.][\w./-]*)$/.exec(command)?.[1] ?? '')
       if (isAsShown) continue
       mismatches.push(
         `${step.host === 0 ? 'laptop$' : `host${step.host}#`} ${step.command}\n${printed}---- It ended with ${code}. The page shows:\n${step.output}`,
@@ -112,11 +125,15 @@ export class PageLab {
   }
 
   private async run({ host, command, output }: PageCommand, directory: string): Promise<CommandResult> {
-    const typed = this.withLabPaths(command).replace(/SWMTKN-\S+ \S+/, this.joinArguments)
+    const typed = this.withLabPaths(command)
+      .replace(/SWMTKN-\S+ \S+/, this.joinArguments)
+      .replaceAll(/\b[a-f0-9]{12}\b/g, (id) => this.backupIds.get(id) ?? id)
     const { code, stdout } = await (host === 0
       ? this.runOnLaptop(directory, typed)
       : runInPageShell(this.lab.host(host), directory, typed))
     this.joinArguments = /SWMTKN-\S+ \S+/.exec(stdout)?.[0] ?? this.joinArguments
+    const [shownId, printedId] = [output, stdout].map((text) => /^Backed up \S+ as (\w+)/m.exec(text)?.[1])
+    if (shownId && printedId) this.backupIds.set(shownId, printedId)
     const printed = withoutProgressBars(stdout).replaceAll(this.root, '')
     return { code, printed, isAsShown: code === 0 && matchesPage(printed, output) }
   }

@@ -102,11 +102,8 @@ describe('the page that the benchmark writes', () => {
     delete run.results['stack']
     const page = renderPage(run)
     assert.match(page, /incomplete.*\n\n- `peers` has failed: Nomad: no replica runs\n- `stack` has not run\.\n\n/)
-    for (const text of [page, updateReadme(readme, run)])
-      assert.match(
-        text,
-        /\| start \| \*\*900 ms\*\* \| 2\.3 s \| failed \| 7\.9 s \|\n\n.*has not measured all systems/,
-      )
+    assert.match(page, /\| start \| \*\*900 ms\*\* \| 2\.3 s \| failed \| 7\.9 s \|\n\n.*has not measured all systems/)
+    assert.match(updateReadme(readme, run), /has not measured all systems/)
   })
 
   it('puts the sizes of a swarm side by side', () => {
@@ -117,11 +114,11 @@ describe('the page that the benchmark writes', () => {
 
   it('replaces only the text between the markers of the README', () => {
     const write = (text: string, ms: number): string =>
-      updateReadme(text, runOf(...besideAll('start|time', 'ms', ms, 5, 5, 5)))
+      updateReadme(text, runOf(...besideAll('0 to 30 replicas|time', 'ms', ms, 5, 5, 5)))
     const outside = (text: string): string => text.replace(/<!-- `npm run bench.*up to here\. -->/s, '')
     assert.equal(write(write(readme, 1), 2), write(readme, 2))
     assert.equal(outside(write(readme, 1)), outside(readme))
-    assert.match(write(readme, 1), /not k3s/)
+    assert.match(write(readme, 1), /\| 0 to 30 replicas \| \*\*1 ms\*\* \| 5 ms \|\n/)
     assert.throws(() => write('# skep\n', 1), /lacks the two comments/)
   })
 })

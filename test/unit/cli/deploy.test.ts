@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { compareOrigins, findOrigin, nameRepository, type OriginFacts } from '#cli/commands/deploy/origin.js'
-import { addressOf, explainCertificates, isBroken } from '#cli/commands/deploy/sites.js'
+import { addressOf, describeSites, explainCertificates, isBroken } from '#cli/commands/deploy/sites.js'
 import type { Context } from '#cli/context.js'
 import { listBuildRegistries } from '#cli/stack/build-bases.js'
 import { groupBuilds, type ServiceBuild } from '#cli/stack/side-by-side.js'
@@ -237,6 +237,14 @@ describe('skep deploy', () => {
       assert.equal(addressOf(port('80/tcp', { Status: 200 }), 'fd00::1'), 'http://[fd00::1]:80')
       assert.equal(addressOf(port('53/udp'), 'host1'), 'host1:53/udp')
       assert.equal(addressOf(port('127.0.0.1:5432/tcp'), 'host1'), '127.0.0.1:5432 (only on the hosts themselves)')
+    })
+
+    it('tell a laptop that it cannot open a name under localhost', async () => {
+      const describeFrom = (host: string, url: string) =>
+        describeSites({ host } as Context, [port(url, { Kind: 'route' })])
+      assert.match(await describeFrom('ssh://host1', 'https://shop.localhost'), /only on the hosts themselves/)
+      assert.doesNotMatch(await describeFrom('ssh://host1', 'https://localhost.example.com'), /only on/)
+      assert.doesNotMatch(await describeFrom('unix:///lab.sock', 'https://shop.localhost'), /only on/)
     })
 
     it('may have a closed port only beside one that answers', () => {

@@ -16,7 +16,7 @@ describe('swarm init --force-new-cluster', () => {
       })
       const { stderr } = await runLine('swarm init --force-new-cluster', { host: daemon.host, ...options })
       assert.match(stderr, /drops the manager h2 \(192\.0\.2\.2:2377\)/)
-      assert.equal(stderr.includes('no new cluster was forced'), !isForced)
+      assert.equal(stderr.includes('no new swarm was forced'), !isForced)
       assert.equal(
         daemon.calls.some(({ method }) => method === 'POST'),
         isForced,

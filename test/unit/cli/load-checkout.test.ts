@@ -38,6 +38,17 @@ describe('the Compose file of a checkout', () => {
     return digestStack(file, await digestBuilds(file, 'shop'), undefined)
   }
 
+  it('warns once of each password that a dollar sign cuts short, and shows no part of it', async () => {
+    writeWeb({ env_file: ['web.env', 'web.env'] })
+    write({ '.env': "A=my$hunter2\nQUOTED='my$hunter2'\nMEANT=$A${UNSET:-}\n", 'web.env': 'B="my$hunter2"\n' })
+    const { warnings } = await loadWorkTree()
+    assert.deepEqual(
+      warnings.map((one) => one.split(' loses ')[0]),
+      [`A in ${root}/.env`, `B in ${root}/web.env`],
+    )
+    assert.doesNotMatch(String(warnings), /hunter2/)
+  })
+
   it('has the commit as a variable, unless the user has set that', async () => {
     writeWeb({ environment: ['SKEP_COMMIT'], build: { args: { VERSION: '${SKEP_COMMIT}' } } })
     const { web } = (await load()).services

@@ -124,6 +124,26 @@ for (const hasVerdicts of [true, false])
       )
     })
 
+    if (hasVerdicts)
+      for (const [state, word] of [
+        [TaskState.failed, 'failed'],
+        [TaskState.complete, 'done'],
+      ] as const)
+        it(`shows a long migration as running, and only at its end as ${word}`, async () => {
+          const { manager } = daemon
+          let roundsAfterVerdict = 0
+          beforeRound = async () => {
+            const migration = manager.store.view().byName('service', 'shop_migrate')
+            if (migration?.rollouts?.recent.at(-1)?.outcome === 'completed' && ++roundsAfterVerdict === 5)
+              await manager.agent.end(manager.tasks(migration.id)[0]!.id, state)
+          }
+          const migrate = 'migrate: {image: good, deploy: {restart_policy: {condition: none}}}'
+          const web = 'web: {image: good, depends_on: {migrate: {condition: service_completed_successfully}}}'
+          const { code, stdout } = await deploy(`${migrate}, ${web}`, undefined, { clock: steppedClock() })
+          assert.deepEqual(stdout.match(/(?<=^shop_migrate: .*, )(running|done|failed)$/gm), ['running', word])
+          assert.deepEqual([code, stdout.includes('shop_migrate converged')], word === 'done' ? [0, true] : [1, false])
+        })
+
     /** The swarm's own clock, which moves on while the command sleeps. */
     function steppedClock(): NonNullable<LineOptions['clock']> {
       const { clock } = daemon.manager

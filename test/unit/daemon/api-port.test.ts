@@ -222,12 +222,12 @@ describe('the API port', function () {
       assert.deepEqual(parseInvitation(paste(invitation)), parseInvitation(invitation))
       assert.deepEqual(parseKey(paste(formatKey(key))), key)
     }
-    assert.throws(() => parseKey(invitation), /holds an invitation: run "skep context join/)
+    assert.throws(() => parseKey(invitation), /contains an invitation: run "skep context join/)
   })
 
   it('has keys that fit into one word, and does not quote a damaged one', () => {
     assert.match(formatKey(key), /^[\w-]+$/)
     assert.deepEqual(parseKey(`${formatKey(key)}\n`), key)
-    assert.throws(() => parseKey(formatKey(key).slice(0, -9)), /: SKEP_KEY holds no key: .{0,100}$/)
+    assert.throws(() => parseKey(formatKey(key).slice(0, -9)), /: SKEP_KEY contains no key: .{0,100}$/)
   })
 })

@@ -57,11 +57,11 @@ describe('the cluster CA', () => {
       nowMs,
     })
     const verify = (key: string, roots: string, atMs: number) => () => verifyNodeCertificate(pem, key, roots, atMs)
-    assert.throws(verify(keyPem, other.certPem, nowMs), /not signed by the cluster's root CA/)
+    assert.throws(verify(keyPem, other.certPem, nowMs), /not signed by the swarm's root CA/)
     assert.throws(verify((await createCsr()).keyPem, root.certPem, nowMs), /do not belong together/)
     assert.throws(verify(keyPem, root.certPem, nowMs + dayMs), /certificate expired at 2026-01-02T00:00:00/)
     assert.throws(verify(keyPem, root.certPem, nowMs - dayMs), /check the clocks of this host and of the managers/)
-    assert.throws(() => readNodeCertificate(root.certPem), /does not belong to a cluster node/)
+    assert.throws(() => readNodeCertificate(root.certPem), /does not belong to a swarm node/)
     assert.throws(() => readNodeCertificate('nonsense'), /not a certificate/)
   })
 

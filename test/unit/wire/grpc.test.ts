@@ -235,7 +235,7 @@ describe('the gRPC server and client', () => {
     assert.equal(calls.at(-1)?.caller, undefined)
     await assert.rejects(clientOf(table, stranger).echo({ ref: 'x' }), {
       kind: 'unauthorized',
-      message: /needs a certificate of this cluster/,
+      message: /needs a certificate of this swarm/,
     })
   })
 

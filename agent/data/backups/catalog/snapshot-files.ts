@@ -40,7 +40,7 @@ export async function listSnapshotFiles(
   })
   if (!hasSnapshot)
     throw notFound(
-      `cannot open the backup's snapshot ${shortId(snapshotId)} (${end.messages}). Choose another backup with --at`,
+      `cannot open the backup's restic snapshot ${shortId(snapshotId)} (${end.messages}). Choose another backup with --at`,
     )
   if (end.code !== 0) throw repository.explain('list the files', end)
   return files
@@ -48,7 +48,8 @@ export async function listSnapshotFiles(
 
 /** The id comes from a node, and restic must not take it for a flag or for `latest`. */
 export function checkSnapshotId(id: string): string {
-  if (!/^[0-9a-f]{64}$/.test(id)) throw internal('the backup names a malformed snapshot: choose another one with --at')
+  if (!/^[0-9a-f]{64}$/.test(id))
+    throw internal('the backup names a malformed restic snapshot: choose another one with --at')
   return id
 }
 

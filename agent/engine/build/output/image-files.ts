@@ -141,7 +141,7 @@ export class ImageFiles implements AsyncDisposable {
   /** The number of a closed descriptor may belong to another file. */
   private requireOpen(): void {
     this.signal.throwIfAborted()
-    if (this.disposed) throw internal('the files of the image are not held any more')
+    if (this.disposed) throw internal('the files of the image were already released')
   }
 }
 

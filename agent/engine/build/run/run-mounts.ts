@@ -190,7 +190,7 @@ export class RunMounts implements AsyncDisposable {
       return
     }
     if (env !== undefined) {
-      if (value.includes(0)) throw invalid(`secret ${id} holds a zero byte and cannot be the variable ${env}`)
+      if (value.includes(0)) throw invalid(`secret ${id} contains a zero byte and cannot be the variable ${env}`)
       this.secretEnv.push(`${env}=${value.toString('utf8')}`)
     }
     if (target === '') return

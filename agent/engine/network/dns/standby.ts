@@ -150,7 +150,7 @@ export class DnsStandby {
     })
     void child.ended.then(() => {
       if (this.holder?.child !== child) return
-      log.warn('the process that holds the sockets of the name servers ended: another is started')
+      log.warn('the process that keeps the sockets of the name servers ended: another is started')
       this.holder = undefined
       this.savingNames.retry()
     })

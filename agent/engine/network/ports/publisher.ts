@@ -91,7 +91,7 @@ export class Publisher {
       const lease = this.ports.adopt(protocol, hostIp, hostPort, restriction !== undefined)
       if (lease.stolen) {
         this.log.warn(
-          'another program holds a published port; connections to it are still redirected to the container',
+          'another program uses a published port; connections to it are still redirected to the container',
           {
             container: containerId,
             port: `${hostIp}:${hostPort}/${protocol}`,

@@ -66,7 +66,7 @@ const ls = verb({
   name: 'ls',
   aliases: ['list'],
   summary: 'List alert channels and silences',
-  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Only display names', { short: 'q' }) },
+  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Print names and nothing else', { short: 'q' }) },
   async run({ context, flags }) {
     const { Channels: channels, Silences: silences } = await context.api.alerts.list()
     channels.sort((a, b) => naturalOrder(a.Name, b.Name))

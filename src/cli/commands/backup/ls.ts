@@ -22,7 +22,7 @@ export const ls = verb({
   name: 'ls',
   aliases: ['list'],
   summary: 'List the backups of all stacks or of one, or the files in a backup',
-  details: `With a stack, also shows what its newest backup holds, and what that leaves out.\n${servicePathHelp}`,
+  details: `With a stack, also shows what its newest backup contains, and what that leaves out.\n${servicePathHelp}`,
   usage: '[STACK [SERVICE:/PATH]]',
   maxArgs: 2,
   flags: { ...choiceFlags, format: flag.string(listFormatHelp) },
@@ -124,7 +124,7 @@ function formatContents(contents: BackupContents): string {
   ].filter((rows) => rows.length > 1)
   const reasons = Failures.map((failure) => escapeInLines(`  ${asSentence(failure)}\n`)).join('')
   const note = reasons && `\nIt is partial. Of these replicas, it has older data or none:\n${reasons}`
-  return `\nBackup ${shortId(ID)} holds:\n${[objects, ...tables].map((rows) => renderTable(rows)).join('\n')}${note}`
+  return `\nBackup ${shortId(ID)} contains:\n${[objects, ...tables].map((rows) => renderTable(rows)).join('\n')}${note}`
 }
 
 const fileListing: Listing<SavedFile> = {

@@ -5,14 +5,14 @@ import { build } from '../image/build.js'
 
 const prune = verb({
   name: 'prune',
-  summary: 'Remove build cache',
+  summary: 'Free the disk space of cached build steps',
   flags: {
     ...pruneFlags('until=24h'),
-    all: flag.bool('Remove all unused build cache, not just dangling ones', { short: 'a' }),
+    all: flag.bool('Delete every cached step that is not in use', { short: 'a' }),
     'keep-storage': flag.bytes('The older name of --reserved-space'),
-    'max-used-space': flag.bytes('Maximum amount of disk space allowed to keep for cache'),
-    'min-free-space': flag.bytes('Target amount of free disk space after pruning'),
-    'reserved-space': flag.bytes('Amount of disk space always allowed to keep for cache'),
+    'max-used-space': flag.bytes('Delete until the cache is no larger than this'),
+    'min-free-space': flag.bytes('Delete until the disk has this much room'),
+    'reserved-space': flag.bytes('Never shrink the cache below this size'),
   },
   async run({ context, flags }) {
     const question = `WARNING! This will remove all ${flags.all ? '' : 'dangling '}build cache.`
@@ -32,4 +32,7 @@ const prune = verb({
 })
 
 // `skep build` itself belongs to images.
-export const builder = noun('builder', 'Manage builds', [{ ...build, topLevel: undefined }, prune])
+export const builder = noun('builder', 'Build images, and clear the build cache', [
+  { ...build, topLevel: undefined },
+  prune,
+])

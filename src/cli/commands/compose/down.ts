@@ -17,19 +17,14 @@ import type { Context } from '../../context.js'
 
 export const down = composeVerb({
   name: 'down',
-  summary: 'Stop and remove containers, networks',
+  summary: 'Take the project down, and delete its containers and networks',
   usage: '[SERVICES]',
   maxArgs: Infinity,
   flags: {
-    'remove-orphans': flag.bool('Remove containers for services not defined in the Compose file'),
-    rmi: flag.string(
-      'Remove images used by services. "local" remove only images that don\'t have a custom tag ("local"|"all")',
-    ),
-    timeout: flag.int('Specify a shutdown timeout in seconds', { short: 't' }),
-    volumes: flag.bool(
-      'Remove named volumes declared in the "volumes" section of the Compose file and anonymous volumes attached to containers',
-      { short: 'v' },
-    ),
+    'remove-orphans': flag.bool('Delete the containers of services that have left the file'),
+    rmi: flag.string('Delete images too: "all", or "local" for those that the file gives no name'),
+    timeout: flag.int('Seconds that a container has to exit before it is killed', { short: 't' }),
+    volumes: flag.bool("Delete the project's named and anonymous volumes too, with their data", { short: 'v' }),
   },
   async run({ context, args, flags, given }) {
     const { rmi } = flags

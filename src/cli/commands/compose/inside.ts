@@ -12,7 +12,7 @@ import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
 import { removeNetworks } from './down.js'
 
-const indexFlag = flag.int('Index of the container if service has multiple replicas')
+const indexFlag = flag.int("Which of the service's containers, by its number")
 
 interface Choice {
   index: number | undefined
@@ -59,22 +59,22 @@ export function variablesOf(context: Context, items: readonly string[]): string[
 
 const exec = composeVerb({
   name: 'exec',
-  summary: 'Execute a command in a running container',
+  summary: 'Start another process inside a container that runs',
   usage: 'SERVICE COMMAND [ARGS...]',
   minArgs: 2,
   maxArgs: Infinity,
   interspersed: false,
   flags: {
-    detach: flag.bool('Detached mode: Run command in the background', { short: 'd' }),
-    env: flag.list('Set environment variables', { short: 'e' }),
+    detach: flag.bool('Start the command and return at once', { short: 'd' }),
+    env: flag.list('Pass the variable NAME=VALUE to the process', { short: 'e' }),
     index: indexFlag,
-    interactive: flag.bool('Keep STDIN open even if not attached', { short: 'i', default: true, hidden: true }),
+    interactive: flag.bool('Let the process read standard input', { short: 'i', default: true, hidden: true }),
     'no-TTY': flag.bool('The old name of --no-tty', { hidden: true }),
-    'no-tty': flag.bool('Disable pseudo-TTY allocation. By default a TTY is allocated', { short: 'T' }),
-    privileged: flag.bool('Give extended privileges to the process'),
-    tty: flag.bool('Allocate a pseudo-TTY', { short: 't', default: true, hidden: true }),
-    user: flag.string('Run the command as this user', { short: 'u' }),
-    workdir: flag.string('Path to workdir directory for this command', { short: 'w' }),
+    'no-tty': flag.bool('Give the process no terminal, as scripts and pipes need', { short: 'T' }),
+    privileged: flag.bool('Run the command with all capabilities'),
+    tty: flag.bool('Give the process a terminal', { short: 't', default: true, hidden: true }),
+    user: flag.string('Run as USER or USER:GROUP, by name or number', { short: 'u' }),
+    workdir: flag.string('Directory in which the command starts', { short: 'w' }),
   },
   async run({ context, args: [service = '', ...command], flags }) {
     const { id } = await oneContainer(context, service, { index: flags.index })
@@ -96,11 +96,11 @@ const exec = composeVerb({
 
 const port = composeVerb({
   name: 'port',
-  summary: 'Print the public port for a port binding',
+  summary: "Show where on the host a service's port is published",
   usage: 'SERVICE [PRIVATE_PORT]',
   minArgs: 1,
   maxArgs: 2,
-  flags: { index: indexFlag, protocol: flag.string('tcp or udp', { default: 'tcp' }) },
+  flags: { index: indexFlag, protocol: flag.string('Protocol of the port ("tcp", "udp")', { default: 'tcp' }) },
   async run({ context, args: [service = '', target], flags, given }) {
     const { name, summary } = await oneContainer(context, service, { index: flags.index })
     const ports = [...(summary.Ports ?? [])].sort((a, b) => (a.PrivatePort ?? 0) - (b.PrivatePort ?? 0))
@@ -128,13 +128,13 @@ const port = composeVerb({
 
 const cp = composeVerb({
   name: 'cp',
-  summary: 'Copy files/folders between a service container and the local filesystem',
+  summary: "Copy files into or out of a service's containers",
   usage: 'SERVICE:SRC_PATH DEST_PATH|- | SRC_PATH|- SERVICE:DEST_PATH',
   minArgs: 2,
   flags: {
-    all: flag.bool('Include containers created by the run command'),
-    archive: flag.bool('Archive mode (copy all uid/gid information)', { short: 'a' }),
-    'follow-link': flag.bool('Always follow symbol link in SRC_PATH', { short: 'L' }),
+    all: flag.bool('Count the containers of "compose run" too'),
+    archive: flag.bool('Keep the owner and group of each file', { short: 'a' }),
+    'follow-link': flag.bool('If the source is a symbolic link, copy what it points to', { short: 'L' }),
     index: indexFlag,
   },
   async run({ context, args: [source = '', destination = ''], flags }) {
@@ -168,14 +168,14 @@ const cp = composeVerb({
 
 const attach = composeVerb({
   name: 'attach',
-  summary: "Attach local standard input, output, and error streams to a service's running container",
+  summary: 'Connect your terminal to the main process of a service',
   usage: 'SERVICE',
   minArgs: 1,
   flags: {
-    'detach-keys': flag.string('Override the key sequence for detaching from a container.'),
+    'detach-keys': flag.string('Keys that disconnect you and leave it running, in place of ctrl-p,ctrl-q'),
     index: indexFlag,
-    'no-stdin': flag.bool('Do not attach STDIN'),
-    'sig-proxy': flag.bool('Proxy all received signals to the process', { default: true }),
+    'no-stdin': flag.bool('Only show output, and send no input'),
+    'sig-proxy': flag.bool('Pass signals such as Ctrl-C on to the container', { default: true }),
   },
   async run({ context, args: [service = ''], flags }) {
     const { id } = await oneContainer(context, service, { index: flags.index })
@@ -193,16 +193,16 @@ const attach = composeVerb({
 
 const commit = composeVerb({
   name: 'commit',
-  summary: "Create a new image from a service container's changes",
+  summary: "Save the files of a service's container as an image",
   usage: 'SERVICE [REPOSITORY[:TAG]]',
   minArgs: 1,
   maxArgs: 2,
   flags: {
-    author: flag.string('Author (e.g., "John Hannibal Smith <hannibal@a-team.com>")', { short: 'a' }),
-    change: flag.list('Apply Dockerfile instruction to the created image', { short: 'c' }),
+    author: flag.string("Who to record as the image's author", { short: 'a' }),
+    change: flag.list('Change a setting of the image with a Dockerfile line, such as "ENV MODE=test"', { short: 'c' }),
     index: indexFlag,
-    message: flag.string('Commit message', { short: 'm' }),
-    pause: flag.bool('Pause container during commit', { short: 'p', default: true }),
+    message: flag.string("Comment for the image's history", { short: 'm' }),
+    pause: flag.bool('Freeze the container while its files are read', { short: 'p', default: true }),
   },
   async run({ context, args: [service = '', reference], flags }) {
     const { id, name } = await oneContainer(context, service, { index: flags.index, all: true })
@@ -225,10 +225,13 @@ const commit = composeVerb({
 
 const exportVerb = composeVerb({
   name: 'export',
-  summary: "Export a service container's filesystem as a tar archive",
+  summary: "Pack the files of a service's container with tar",
   usage: 'SERVICE',
   minArgs: 1,
-  flags: { index: indexFlag, output: flag.string('Write to a file, instead of STDOUT', { short: 'o' }) },
+  flags: {
+    index: indexFlag,
+    output: flag.string('File that receives the archive (default: standard output)', { short: 'o' }),
+  },
   async run({ context, args: [service = ''], flags }) {
     const { id, name } = await oneContainer(context, service, { index: flags.index, all: true })
     const report = new Report(context, 'export')
@@ -243,11 +246,11 @@ const exportVerb = composeVerb({
 
 const wait = composeVerb({
   name: 'wait',
-  summary: 'Block until containers of all (or specified) services stop.',
+  summary: 'Wait for the containers of services to exit',
   usage: 'SERVICE [SERVICE...]',
   minArgs: 1,
   maxArgs: Infinity,
-  flags: { 'down-project': flag.bool('Drops project when the first container stops') },
+  flags: { 'down-project': flag.bool('Run "compose down" as soon as one container exits') },
   async run({ context, args, flags }) {
     if (isDryRun(context)) throw invalid('wait is not supported in dry-run mode')
     const { api, stdout } = context

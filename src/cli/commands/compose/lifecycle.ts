@@ -19,7 +19,7 @@ import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
 import { confirmWarning } from '../../prune.js'
 
-const timeout = flag.int('Specify a shutdown timeout in seconds', { short: 't' })
+const timeout = flag.int('Seconds that a container has to exit before it is killed', { short: 't' })
 
 interface Action<T extends FlagTable> extends Targets {
   context: Context
@@ -68,10 +68,10 @@ async function each(
 
 const start = onContainers(
   'start',
-  'Start services',
+  'Run the existing containers of services',
   {
-    wait: flag.bool('Wait for services to be running|healthy. Implies detached mode.'),
-    'wait-timeout': flag.int('Maximum duration in seconds to wait for the project to be running|healthy'),
+    wait: flag.bool('Return once every service runs and passes its health check'),
+    'wait-timeout': flag.int('Give up --wait after this many seconds'),
   },
   async ({ context, report, project, services: named, name, flags }) => {
     if (project) refuseScheduledJobs(project)
@@ -102,7 +102,7 @@ function selectedOf(services: Record<string, Service>, named: readonly string[])
 
 const stop = onContainers(
   'stop',
-  'Stop services',
+  'Shut down the containers of services, and keep them',
   { timeout },
   async ({ context, containers, report, flags, project, services }) => {
     await stopContainers(context, containers, report, { timeout: flags.timeout, project, all: true })
@@ -127,8 +127,8 @@ function withDependents(services: ReadonlySet<string>, containers: readonly Proj
 
 const restart = onContainers(
   'restart',
-  'Restart service containers',
-  { timeout, 'no-deps': flag.bool("Don't restart dependent services") },
+  'Stop containers and start them again, without applying changes of the file',
+  { timeout, 'no-deps': flag.bool('Restart only the services that you name') },
   async ({ context, containers, report, flags, services, project, name }) => {
     const all = services.length === 0 || flags['no-deps'] ? containers : (await targets(context, [])).containers
     const chosen = withDependents(new Set(containers.map(({ service }) => service)), all)
@@ -156,10 +156,10 @@ const restart = onContainers(
 
 const kill = onContainers(
   'kill',
-  'Force stop service containers',
+  'End the containers of services at once, or send them a signal',
   {
-    'remove-orphans': flag.bool('Remove containers for services not defined in the Compose file'),
-    signal: flag.string('SIGNAL to send to the container', { short: 's', default: 'SIGKILL' }),
+    'remove-orphans': flag.bool('Delete the containers of services that have left the file'),
+    signal: flag.string('Which signal to send, by name or number', { short: 's', default: 'SIGKILL' }),
   },
   async ({ context, containers, report, flags, project, services }) => {
     const withOrphans = flags['remove-orphans'] || isOn(context.environment, 'COMPOSE_REMOVE_ORPHANS')
@@ -173,7 +173,7 @@ const kill = onContainers(
   { oneOff: true, undeclared: true },
 )
 
-const pause = onContainers('pause', 'Pause services', {}, ({ context, containers, report }) =>
+const pause = onContainers('pause', 'Freeze the processes of services', {}, ({ context, containers, report }) =>
   each(
     containers.filter(({ running }) => running),
     report,
@@ -182,7 +182,7 @@ const pause = onContainers('pause', 'Pause services', {}, ({ context, containers
   ),
 )
 
-const unpause = onContainers('unpause', 'Unpause services', {}, ({ context, containers, report }) =>
+const unpause = onContainers('unpause', 'Let frozen services run again', {}, ({ context, containers, report }) =>
   each(
     containers.filter(({ running }) => running),
     report,
@@ -193,12 +193,12 @@ const unpause = onContainers('unpause', 'Unpause services', {}, ({ context, cont
 
 const rm = onContainers(
   'rm',
-  'Removes stopped service containers',
+  "Delete the project's containers that are not running",
   {
     all: flag.bool('Deprecated - no effect', { short: 'a', hidden: true }),
-    force: flag.bool("Don't ask to confirm removal", { short: 'f' }),
-    stop: flag.bool('Stop the containers, if required, before removing', { short: 's' }),
-    volumes: flag.bool('Remove any anonymous volumes attached to containers', { short: 'v' }),
+    force: flag.bool('Go ahead without asking', { short: 'f' }),
+    stop: flag.bool('Also stop and delete those that run', { short: 's' }),
+    volumes: flag.bool('Delete their anonymous volumes too, with the data', { short: 'v' }),
   },
   async ({ context, containers, report, flags, project }) => {
     if (flags.stop) await stopContainers(context, containers, report, { project })

@@ -14,14 +14,14 @@ import { humanSize } from '#base/byte-size.js'
 
 const stats = composeVerb({
   name: 'stats',
-  summary: 'Display a live stream of container(s) resource usage statistics',
+  summary: 'Watch the CPU, memory, traffic and disk I/O of containers',
   usage: '[SERVICE]',
   maxArgs: Infinity,
   flags: {
-    all: flag.bool('Show all containers (default shows just running)', { short: 'a' }),
+    all: flag.bool('Include containers that are not running', { short: 'a' }),
     format: flag.string(listFormatHelp),
-    'no-stream': flag.bool('Disable streaming stats and only pull the first result'),
-    'no-trunc': flag.bool('Do not truncate output'),
+    'no-stream': flag.bool('Print one reading and exit'),
+    'no-trunc': flag.bool('Print long values in full'),
   },
   async run({ context, args, flags }) {
     const { containers } = await targets(context, args)
@@ -40,7 +40,7 @@ const stats = composeVerb({
 
 const top = composeVerb({
   name: 'top',
-  summary: 'Display the running processes',
+  summary: "Show what runs inside the project's containers",
   usage: '[SERVICES...]',
   maxArgs: Infinity,
   flags: {},
@@ -100,12 +100,12 @@ async function imageOf({ api }: Context, { name, summary }: ProjectContainer): P
 
 const images = composeVerb({
   name: 'images',
-  summary: 'List images used by the created containers',
+  summary: "Show which image each of the project's containers has",
   usage: '[SERVICE...]',
   maxArgs: Infinity,
   flags: {
-    format: flag.string('Format the output. Values: [table | json]', { default: 'table' }),
-    quiet: flag.bool('Only display IDs', { short: 'q' }),
+    format: flag.string('Print as "table" or "json"', { default: 'table' }),
+    quiet: flag.bool('Print IDs and nothing else', { short: 'q' }),
   },
   async run({ context, args, flags }) {
     const { stdout, clock } = context
@@ -167,12 +167,12 @@ const projectListing: Listing<ProjectRow> = {
 
 const ls = composeVerb({
   name: 'ls',
-  summary: 'List running compose projects',
+  summary: 'Show the projects that run on this host',
   flags: {
-    all: flag.bool('Show all stopped Compose projects', { short: 'a' }),
-    filter: flag.list('Filter output based on conditions provided'),
+    all: flag.bool('Include projects that are not running', { short: 'a' }),
+    filter: flag.list('Show only what matches KEY=VALUE'),
     format: flag.string(listFormatHelp),
-    quiet: flag.bool('Only display project names', { short: 'q' }),
+    quiet: flag.bool('Print names and nothing else', { short: 'q' }),
   },
   async run({ context, flags }) {
     const { name: names = [] } = filterValues(flags.filter)
@@ -213,8 +213,8 @@ const volumeListing: Listing<VolumeRow> = {
 
 const volumes = composeVerb({
   name: 'volumes',
-  summary: 'List volumes',
-  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Only display volume names', { short: 'q' }) },
+  summary: 'Show volumes with their drivers',
+  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Print names and nothing else', { short: 'q' }) },
   async run({ context, flags }) {
     const { name } = await projectOrName(context)
     const found = await context.api.volumes.list({ label: [`${labelOf.project}=${name}`] })

@@ -33,6 +33,6 @@ const verbs: readonly Verb[] = [
 ]
 
 export const compose: Noun = {
-  ...noun('compose', 'Define and run multi-container applications', verbs),
+  ...noun('compose', 'Run a Compose project on one host, outside the swarm', verbs),
   flags: composeFlags,
 }

@@ -11,23 +11,21 @@ import { timeQuery } from '../../options/formats.js'
 
 export const logs = composeVerb({
   name: 'logs',
-  summary: 'View output from containers',
+  summary: "Print what the project's containers have logged",
   usage: '[SERVICE...]',
   maxArgs: Infinity,
   flags: {
-    follow: flag.bool('Follow log output', { short: 'f' }),
-    index: flag.int('Index of the container if service has multiple replicas'),
-    'no-color': flag.bool('Produce monochrome output'),
-    'no-log-prefix': flag.bool("Don't print prefix in logs"),
-    since: flag.string('Show logs since timestamp (e.g. 2013-01-02T13:23:37Z) or relative (e.g. 42m for 42 minutes)'),
-    tail: flag.string('Number of lines to show from the end of the logs for each container', {
+    follow: flag.bool('Keep printing new lines as they arrive', { short: 'f' }),
+    index: flag.int("Which of the service's containers, by its number"),
+    'no-color': flag.bool('Use no colors'),
+    'no-log-prefix': flag.bool("Leave the container's name out of each line"),
+    since: flag.string('Begin at this time ("2026-05-01T08:00:00Z"), or this long ago ("30m")'),
+    tail: flag.string("Begin with this many of each container's newest lines", {
       short: 'n',
       default: 'all',
     }),
-    timestamps: flag.bool('Show timestamps', { short: 't' }),
-    until: flag.string(
-      'Show logs before a timestamp (e.g. 2013-01-02T13:23:37Z) or relative (e.g. 42m for 42 minutes)',
-    ),
+    timestamps: flag.bool('Put the time before each line', { short: 't' }),
+    until: flag.string('End at this time ("2026-05-01T09:00:00Z"), or this long ago ("10m")'),
   },
   async run({ context, args, flags }) {
     const { name, project, containers } = await targets(context, args)
@@ -75,13 +73,13 @@ export const logs = composeVerb({
 
 export const events = composeVerb({
   name: 'events',
-  summary: 'Receive real time events from containers',
+  summary: "Watch what happens to the project's containers",
   usage: '[SERVICE...]',
   maxArgs: Infinity,
   flags: {
-    json: flag.bool('Output events as a stream of json objects'),
-    since: flag.string('Show all events created since timestamp'),
-    until: flag.string('Stream events until this timestamp'),
+    json: flag.bool('Print each event as a line of JSON'),
+    since: flag.string('Begin at this time ("2026-05-01T08:00:00Z"), or this long ago ("30m")'),
+    until: flag.string('End at this time ("2026-05-01T09:00:00Z"), or this long ago ("10m")'),
   },
   async run({ context, args, flags }) {
     const { name } = await targets(context, args)

@@ -11,28 +11,26 @@ import { splitReference } from '#model/images/image-reference.js'
 
 const build = composeVerb({
   name: 'build',
-  summary: 'Build or rebuild services',
+  summary: 'Make the images of services that have a build section',
   usage: '[SERVICE...]',
   maxArgs: Infinity,
   flags: {
-    'build-arg': flag.list('Set build-time variables for services'),
+    'build-arg': flag.list('Give an ARG of the Dockerfile a value, as NAME=VALUE'),
     builder: flag.string('Accepted for scripts: the daemon builds', { hidden: true }),
     compress: flag.bool('Accepted for scripts', { hidden: true }),
     'force-rm': flag.bool('Accepted for scripts', { hidden: true }),
-    memory: flag.bytes('Set memory limit for the build container', { short: 'm' }),
-    'no-cache': flag.bool('Do not use cache when building the image'),
+    memory: flag.bytes('Most memory that a build step may use', { short: 'm' }),
+    'no-cache': flag.bool('Run every step again, even if it is cached'),
     'no-rm': flag.bool('Accepted for scripts', { hidden: true }),
     parallel: flag.bool('Accepted for scripts', { hidden: true }),
-    progress: flag.string('Set type of ui output (auto, tty, plain, json, quiet)'),
-    provenance: flag.string('Add a provenance attestation'),
-    pull: flag.bool('Always attempt to pull a newer version of the image'),
-    push: flag.bool('Push service images'),
-    quiet: flag.bool('Suppress the build output', { short: 'q' }),
-    sbom: flag.string('Add a SBOM attestation'),
-    ssh: flag.list(
-      "Set SSH authentications used when building service images. (use 'default' for using your default SSH Agent)",
-    ),
-    'with-dependencies': flag.bool('Also build dependencies (transitively)'),
+    progress: flag.string('How to show progress (auto, tty, plain, json, quiet)'),
+    provenance: flag.string('Attach a record of how the image was built'),
+    pull: flag.bool('Ask the registry for base images, even if they are here already'),
+    push: flag.bool("Upload the services' images to their registries"),
+    quiet: flag.bool('Show no progress of builds', { short: 'q' }),
+    sbom: flag.string("Attach a list of the image's packages"),
+    ssh: flag.list('Offer an ssh agent to RUN --mount=type=ssh, as "default" or ID[=SOCKET]'),
+    'with-dependencies': flag.bool('Include all services that these depend on'),
   },
   async run({ context, args, flags }) {
     const selected = await projectOf(context, { services: args, resolveFiles: false })
@@ -62,17 +60,17 @@ const build = composeVerb({
 
 const pull = composeVerb({
   name: 'pull',
-  summary: 'Pull service images',
+  summary: 'Download the images that the services use',
   usage: '[SERVICE...]',
   maxArgs: Infinity,
   flags: {
-    'ignore-buildable': flag.bool('Ignore images that can be built'),
-    'ignore-pull-failures': flag.bool('Pull what it can and ignores images with pull failures'),
-    'include-deps': flag.bool('Also pull services declared as dependencies'),
+    'ignore-buildable': flag.bool('Skip services that have a build section'),
+    'ignore-pull-failures': flag.bool('Go on if an image cannot be downloaded'),
+    'include-deps': flag.bool('Include all services that these depend on'),
     'no-parallel': flag.bool('Accepted for scripts', { hidden: true }),
     parallel: flag.bool('Accepted for scripts', { hidden: true }),
-    policy: flag.string('Apply pull policy ("missing"|"always")'),
-    quiet: flag.bool('Pull without printing progress information', { short: 'q' }),
+    policy: flag.string('When to download an image ("missing", "always")'),
+    quiet: flag.bool('Show no progress of downloads', { short: 'q' }),
   },
   async run({ context, args, flags }) {
     const { services } = await projectOf(context, { services: args, resolveFiles: false })
@@ -125,13 +123,13 @@ const pull = composeVerb({
 
 const push = composeVerb({
   name: 'push',
-  summary: 'Push service images',
+  summary: "Upload the services' images to their registries",
   usage: '[SERVICE...]',
   maxArgs: Infinity,
   flags: {
-    'include-deps': flag.bool('Also push images of services declared as dependencies'),
-    'ignore-push-failures': flag.bool('Push what it can and ignores images with push failures'),
-    quiet: flag.bool('Push without printing progress information', { short: 'q' }),
+    'include-deps': flag.bool('Include all services that these depend on'),
+    'ignore-push-failures': flag.bool('Go on if an image cannot be uploaded'),
+    quiet: flag.bool('Show no progress', { short: 'q' }),
   },
   async run({ context, args, flags }) {
     const { services } = await projectOf(context, { services: args, resolveFiles: false })
@@ -149,10 +147,10 @@ const push = composeVerb({
 
 const version = composeVerb({
   name: 'version',
-  summary: 'Show the Docker Compose version information',
+  summary: 'Print which version of Compose this command matches',
   flags: {
-    format: flag.string('Format the output. Values: [pretty | json]', { short: 'f' }),
-    short: flag.bool("Shows only Compose's version number"),
+    format: flag.string('Print as "pretty" or "json"', { short: 'f' }),
+    short: flag.bool('Print the number and nothing else'),
   },
   run({ context: { stdout }, flags }) {
     stdout.write(

@@ -85,19 +85,19 @@ function healthOf({ summary: { Health: health, Status: status = '', State: state
 
 export const ps = composeVerb({
   name: 'ps',
-  summary: 'List containers',
+  summary: 'Show containers with their state and ports',
   usage: '[SERVICE...]',
   maxArgs: Infinity,
   flags: {
-    all: flag.bool('Show all stopped containers (including those created by the run command)', { short: 'a' }),
-    filter: flag.string('Filter services by a property (supported filters: status)'),
+    all: flag.bool('Include stopped containers, and those of "compose run"', { short: 'a' }),
+    filter: flag.string('Show only what matches status=STATE'),
     format: flag.string(listFormatHelp),
-    'no-trunc': flag.bool("Don't truncate output"),
-    orphans: flag.bool('Include orphaned services (not declared by project)', { default: true }),
-    quiet: flag.bool('Only display IDs', { short: 'q' }),
-    services: flag.bool('Display services'),
+    'no-trunc': flag.bool('Print long values in full'),
+    orphans: flag.bool('Also show containers of services that have left the file', { default: true }),
+    quiet: flag.bool('Print IDs and nothing else', { short: 'q' }),
+    services: flag.bool("Print the services' names and nothing else"),
     status: flag.list(
-      'Filter services by status. Values: [paused | restarting | removing | running | dead | created | exited]',
+      'Show only containers in this state (created, running, paused, restarting, removing, exited, dead)',
     ),
   },
   async run({ context, args, flags }) {

@@ -16,15 +16,15 @@ import { askYesNo } from '../../prune.js'
 
 export const publish = composeVerb({
   name: 'publish',
-  summary: 'Publish compose application',
+  summary: "Store the project's Compose files in a registry",
   usage: 'REPOSITORY[:TAG]',
   minArgs: 1,
   flags: {
     'insecure-registry': flag.bool('Use insecure registry', { hidden: true }),
-    'oci-version': flag.string('OCI image/artifact specification version (automatically determined by default)'),
-    'resolve-image-digests': flag.bool('Pin image tags to digests'),
-    'with-env': flag.bool('Include environment variables in the published OCI artifact'),
-    yes: flag.bool('Assume "yes" as answer to all prompts', { short: 'y' }),
+    'oci-version': flag.string('Which version of the OCI format to write (default: one that the registry accepts)'),
+    'resolve-image-digests': flag.bool('Add to each image the digest that its tag has now'),
+    'with-env': flag.bool("Upload the project's env files too"),
+    yes: flag.bool('Go ahead without asking', { short: 'y' }),
   },
   async run({ context, args: [reference = ''], flags }) {
     const project = await projectOf(context, { profiles: ['*'], resolveFiles: false, warnsOfClusterKeys: true })

@@ -12,7 +12,7 @@ import type { Context } from '../../context.js'
 
 export const create = composeVerb({
   name: 'create',
-  summary: 'Creates containers for a service',
+  summary: "Prepare the project's containers without starting them",
   usage: '[SERVICE...]',
   maxArgs: Infinity,
   flags: createFlags,
@@ -23,11 +23,11 @@ export const create = composeVerb({
 
 export const scale = composeVerb({
   name: 'scale',
-  summary: 'Scale services',
+  summary: 'Set how many containers services run',
   usage: '[SERVICE=REPLICAS...]',
   minArgs: 1,
   maxArgs: Infinity,
-  flags: { 'no-deps': flag.bool("Don't start linked services") },
+  flags: { 'no-deps': flag.bool('Leave out the services that it depends on') },
   async run({ context, args, flags }) {
     const services = args.map((text) => {
       const [, name = '', count = ''] = /^([^=]+)=(.+)$/.exec(text) ?? []
@@ -48,39 +48,34 @@ export const scale = composeVerb({
 
 const upFlags = {
   ...createFlags,
-  'abort-on-container-exit': flag.bool('Stops all containers if any container was stopped. Incompatible with -d'),
-  'abort-on-container-failure': flag.bool(
-    'Stops all containers if any container exited with failure. Incompatible with -d',
-  ),
-  'always-recreate-deps': flag.bool('Recreate dependent containers. Incompatible with --no-recreate.'),
-  attach: flag.list('Restrict attaching to the specified services. Incompatible with --attach-dependencies.'),
-  'attach-dependencies': flag.bool('Automatically attach to log output of dependent services'),
-  detach: flag.bool('Detached mode: Run containers in the background', { short: 'd' }),
-  'exit-code-from': flag.string(
-    'Return the exit code of the selected service container. Implies --abort-on-container-exit',
-  ),
+  'abort-on-container-exit': flag.bool('Stop everything as soon as one container exits (not with -d)'),
+  'abort-on-container-failure': flag.bool('Stop everything as soon as one container fails (not with -d)'),
+  'always-recreate-deps': flag.bool('Replace the containers of dependencies too (not with --no-recreate)'),
+  attach: flag.list('Print the output of only this service (not with --attach-dependencies)'),
+  'attach-dependencies': flag.bool('Print the output of dependencies too'),
+  detach: flag.bool('Return once the containers have started, and leave them running', { short: 'd' }),
+  'exit-code-from': flag.string("Stop everything when a container exits, and exit with this service's code"),
   menu: flag.bool('Accepted for scripts: there is no menu', { hidden: true }),
-  'no-attach': flag.list('Do not attach (stream logs) to the specified services'),
-  'no-color': flag.bool('Produce monochrome output'),
-  'no-deps': flag.bool("Don't start linked services"),
-  'no-log-prefix': flag.bool("Don't print prefix in logs"),
-  'no-start': flag.bool("Don't start the services after creating them"),
-  'quiet-build': flag.bool('Suppress the build output'),
-  'renew-anon-volumes': flag.bool(
-    'Recreate anonymous volumes instead of retrieving data from the previous containers',
-    { short: 'V' },
-  ),
-  timeout: flag.int('Use this timeout in seconds for container shutdown', { short: 't' }),
-  timestamps: flag.bool('Show timestamps'),
-  wait: flag.bool('Wait for services to be running|healthy. Implies detached mode.'),
-  'wait-timeout': flag.int('Maximum duration in seconds to wait for the project to be running|healthy'),
-  watch: flag.bool('Watch source code and rebuild/refresh containers when files are updated.', { short: 'w' }),
+  'no-attach': flag.list('Leave out the output of this service'),
+  'no-color': flag.bool('Use no colors'),
+  'no-deps': flag.bool('Leave out the services that it depends on'),
+  'no-log-prefix': flag.bool("Leave the container's name out of each line"),
+  'no-start': flag.bool('Only create the containers'),
+  'quiet-build': flag.bool('Show no progress of builds'),
+  'renew-anon-volumes': flag.bool('Give replaced containers new anonymous volumes, without the old data', {
+    short: 'V',
+  }),
+  timeout: flag.int('Seconds that a container has to exit before it is killed', { short: 't' }),
+  timestamps: flag.bool('Put the time before each line'),
+  wait: flag.bool('Return once every service runs and passes its health check'),
+  'wait-timeout': flag.int('Give up --wait after this many seconds'),
+  watch: flag.bool('Also apply changes of files, as "skep compose watch" does', { short: 'w' }),
 } as const
 type UpFlags = FlagValues<typeof upFlags>
 
 export const up = composeVerb({
   name: 'up',
-  summary: 'Create and start containers',
+  summary: "Make the project's containers match its file, and run them",
   usage: '[SERVICE...]',
   maxArgs: Infinity,
   flags: upFlags,
@@ -197,13 +192,13 @@ async function runAttached(
 
 export const watch = composeVerb({
   name: 'watch',
-  summary: 'Watch build context for service and rebuild/refresh containers when files are updated',
+  summary: 'Sync, restart or rebuild services whenever their files change',
   usage: '[SERVICE...]',
   maxArgs: Infinity,
   flags: {
-    'no-up': flag.bool('Do not build & start services before watching'),
-    prune: flag.bool('Prune dangling images on rebuild', { default: true }),
-    quiet: flag.bool('hide build output'),
+    'no-up': flag.bool('Only watch, without bringing the project up first'),
+    prune: flag.bool('Delete the untagged images that a rebuild leaves behind', { default: true }),
+    quiet: flag.bool('Show no progress of builds'),
   },
   async run({ context, args, flags }) {
     const lines = new LogLines(context, { color: false, prefix: true })

@@ -8,13 +8,13 @@ import { detachKeysOf } from '../../options/configured.js'
 export const attach = verb({
   name: 'attach',
   topLevel: 'attach',
-  summary: 'Attach local standard input, output, and error streams to a running container',
+  summary: 'Connect your terminal to the main process of a container',
   usage: 'CONTAINER',
   minArgs: 1,
   flags: {
-    'detach-keys': flag.string('Override the key sequence for detaching a container'),
-    'no-stdin': flag.bool('Do not attach STDIN'),
-    'sig-proxy': flag.bool('Proxy all received signals to the process', { default: true }),
+    'detach-keys': flag.string('Keys that disconnect you and leave it running, in place of ctrl-p,ctrl-q'),
+    'no-stdin': flag.bool('Only show output, and send no input'),
+    'sig-proxy': flag.bool('Pass signals such as Ctrl-C on to the container', { default: true }),
   },
   async run({ context, args: [ref = ''], flags }) {
     const { containers } = context.api

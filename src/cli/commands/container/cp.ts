@@ -23,18 +23,15 @@ interface Choice {
 export const cp = verb({
   name: 'cp',
   topLevel: 'cp',
-  summary: 'Copy files/folders between a container and the local filesystem',
+  summary: 'Copy files into or out of a container',
   details:
-    "Use '-' as the source to read a tar archive from stdin\nand extract it to a directory destination in a container.\nUse '-' as the destination to stream a tar archive of a\ncontainer source to stdout.",
+    'In place of the local path, "-" stands for a tar archive on standard input or output. An incoming archive is unpacked into the directory DEST_PATH.',
   usage: 'CONTAINER:SRC_PATH DEST_PATH|-\n\tskep cp [OPTIONS] SRC_PATH|- CONTAINER:DEST_PATH',
   minArgs: 2,
   flags: {
-    archive: flag.bool('Archive mode (copy all uid/gid information)', { short: 'a' }),
-    'follow-link': flag.bool('Always follow symbol link in SRC_PATH', { short: 'L' }),
-    quiet: flag.bool(
-      'Suppress progress output during copy. Progress output is automatically suppressed if no terminal is attached',
-      { short: 'q' },
-    ),
+    archive: flag.bool('Keep the owner and group of each file', { short: 'a' }),
+    'follow-link': flag.bool('If the source is a symbolic link, copy what it points to', { short: 'L' }),
+    quiet: flag.bool('Show no progress, even on a terminal', { short: 'q' }),
   },
   async run({ context, args: [source = '', destination = ''], flags, given }) {
     const choice: Choice = {

@@ -9,8 +9,8 @@ import { pullImage, unableToFind } from '../../progress/image-progress.js'
 import { createBody, createFlags, type CreateBody, type CreateFlagValues } from './create-flags.js'
 
 export const pullFlags = {
-  pull: flag.string('Pull image before creating ("always", "missing", "never")', { default: 'missing' }),
-  quiet: flag.bool('Suppress the pull output', { short: 'q' }),
+  pull: flag.string('When to download the image ("always", "missing", "never")', { default: 'missing' }),
+  quiet: flag.bool('Show no progress of downloads', { short: 'q' }),
 } as const
 
 export interface PullChoice {
@@ -82,7 +82,7 @@ export function withHelp(thrown: unknown, command: 'run' | 'create' | 'start', c
 export const create = verb({
   name: 'create',
   topLevel: 'create',
-  summary: 'Create a new container',
+  summary: 'Prepare a container without starting it',
   usage: 'IMAGE [COMMAND] [ARG...]',
   minArgs: 1,
   maxArgs: Infinity,

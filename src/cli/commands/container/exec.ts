@@ -8,21 +8,21 @@ import { runSession, followSize, terminalSize } from '../../streams/session.js'
 import { detachKeysOf } from '../../options/configured.js'
 
 export const execFlags = {
-  detach: flag.bool('Detached mode: run command in the background', { short: 'd' }),
-  'detach-keys': flag.string('Override the key sequence for detaching a container'),
-  env: flag.list('Set environment variables', { short: 'e' }),
-  'env-file': flag.list('Read in a file of environment variables'),
-  interactive: flag.bool('Keep STDIN open even if not attached', { short: 'i' }),
-  privileged: flag.bool('Give extended privileges to the command'),
-  tty: flag.bool('Allocate a pseudo-TTY', { short: 't' }),
-  user: flag.string('Username or UID (format: "<name|uid>[:<group|gid>]")', { short: 'u' }),
-  workdir: flag.string('Working directory inside the container', { short: 'w' }),
+  detach: flag.bool('Start the command and return at once', { short: 'd' }),
+  'detach-keys': flag.string('Keys that disconnect you and leave it running, in place of ctrl-p,ctrl-q'),
+  env: flag.list('Pass the variable NAME=VALUE to the process', { short: 'e' }),
+  'env-file': flag.list('Take variables from this file, one NAME=VALUE a line'),
+  interactive: flag.bool('Let the process read standard input', { short: 'i' }),
+  privileged: flag.bool('Run the command with all capabilities'),
+  tty: flag.bool('Give the process a terminal', { short: 't' }),
+  user: flag.string('Run as USER or USER:GROUP, by name or number', { short: 'u' }),
+  workdir: flag.string('Directory in which the command starts', { short: 'w' }),
 } as const
 
 export const exec = verb({
   name: 'exec',
   topLevel: 'exec',
-  summary: 'Execute a command in a running container',
+  summary: 'Start another process inside a container that runs',
   usage: 'CONTAINER COMMAND [ARG...]',
   minArgs: 2,
   maxArgs: Infinity,

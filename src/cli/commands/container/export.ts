@@ -8,10 +8,10 @@ import { splitReference } from '#model/images/image-reference.js'
 export const exportVerb = verb({
   name: 'export',
   topLevel: 'export',
-  summary: "Export a container's filesystem as a tar archive",
+  summary: 'Pack the files of a container with tar',
   usage: 'CONTAINER',
   minArgs: 1,
-  flags: { output: flag.string('Write to a file, instead of STDOUT', { short: 'o' }) },
+  flags: { output: flag.string('File that receives the archive (default: standard output)', { short: 'o' }) },
   async run({ context, args: [container = ''], flags }) {
     if (flags.output === undefined) {
       if (context.stdout.isTTY) throw invalid('cowardly refusing to save to a terminal. Use the -o flag or redirect')
@@ -26,15 +26,15 @@ export const exportVerb = verb({
 export const commit = verb({
   name: 'commit',
   topLevel: 'commit',
-  summary: "Create a new image from a container's changes",
+  summary: 'Save the files of a container as an image',
   usage: 'CONTAINER [REPOSITORY[:TAG]]',
   minArgs: 1,
   maxArgs: 2,
   flags: {
-    author: flag.string('Author (e.g., "John Hannibal Smith <hannibal@a-team.com>")', { short: 'a' }),
-    change: flag.list('Apply Dockerfile instruction to the created image', { short: 'c' }),
-    message: flag.string('Commit message', { short: 'm' }),
-    pause: flag.bool('Pause container during commit', { short: 'p', default: true }),
+    author: flag.string("Who to record as the image's author", { short: 'a' }),
+    change: flag.list('Change a setting of the image with a Dockerfile line, such as "ENV MODE=test"', { short: 'c' }),
+    message: flag.string("Comment for the image's history", { short: 'm' }),
+    pause: flag.bool('Freeze the container while its files are read', { short: 'p', default: true }),
   },
   async run({ context, args: [container = '', reference], flags }) {
     const { name, tag } = splitReference(reference ?? '')

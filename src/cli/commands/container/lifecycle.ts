@@ -32,9 +32,9 @@ function each<const T extends FlagTable>(
 }
 
 const stopFlags = {
-  signal: flag.string('Signal to send to the container', { short: 's' }),
-  timeout: flag.int('Seconds to wait before killing the container', { short: 't' }),
-  time: flag.int('Seconds to wait before killing the container', { hidden: true }),
+  signal: flag.string('Which signal to send, by name or number', { short: 's' }),
+  timeout: flag.int('Seconds that a container has to exit before it is killed', { short: 't' }),
+  time: flag.int('Seconds that a container has to exit before it is killed', { hidden: true }),
 } as const
 
 function stopOptions({ signal, timeout, time }: FlagValues<typeof stopFlags>): { seconds?: number; signal?: string } {
@@ -42,22 +42,23 @@ function stopOptions({ signal, timeout, time }: FlagValues<typeof stopFlags>): {
   return { ...(seconds !== undefined && { seconds }), ...(signal !== undefined && { signal }) }
 }
 
-export const stop = each('stop', 'Stop one or more running containers', stopFlags, (containers, ref, flags) =>
-  containers.stop(ref, stopOptions(flags)),
+export const stop = each(
+  'stop',
+  'Ask containers to exit, and kill those that take too long',
+  stopFlags,
+  (containers, ref, flags) => containers.stop(ref, stopOptions(flags)),
 )
-export const restart = each('restart', 'Restart one or more containers', stopFlags, (containers, ref, flags) =>
+export const restart = each('restart', 'Stop containers and start them again', stopFlags, (containers, ref, flags) =>
   containers.restart(ref, stopOptions(flags)),
 )
 export const kill = each(
   'kill',
-  'Kill one or more running containers',
-  { signal: flag.string('Signal to send to the container', { short: 's' }) },
+  'End containers at once, or send them a signal',
+  { signal: flag.string('Which signal to send, by name or number', { short: 's' }) },
   (containers, ref, { signal }) => containers.kill(ref, signal),
 )
-export const pause = each('pause', 'Pause all processes within one or more containers', {}, (containers, ref) =>
-  containers.pause(ref),
-)
-export const unpause = each('unpause', 'Unpause all processes within one or more containers', {}, (containers, ref) =>
+export const pause = each('pause', 'Freeze the processes of containers', {}, (containers, ref) => containers.pause(ref))
+export const unpause = each('unpause', 'Let frozen containers run again', {}, (containers, ref) =>
   containers.unpause(ref),
 )
 
@@ -65,14 +66,14 @@ export const rm = verb({
   name: 'rm',
   aliases: ['remove'],
   topLevel: 'rm',
-  summary: 'Remove one or more containers',
+  summary: 'Delete containers with their files',
   usage: 'CONTAINER [CONTAINER...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
-    force: flag.bool('Force the removal of a running container (uses SIGKILL)', { short: 'f' }),
-    link: flag.bool('Remove the specified link', { short: 'l' }),
-    volumes: flag.bool('Remove anonymous volumes associated with the container', { short: 'v' }),
+    force: flag.bool('Kill the container first if it runs', { short: 'f' }),
+    link: flag.bool('Delete the link with this name, and keep the container', { short: 'l' }),
+    volumes: flag.bool('Delete their anonymous volumes too, with the data', { short: 'v' }),
   },
   run: ({ context, args, flags }) =>
     forEachArgument(
@@ -89,7 +90,7 @@ export const rm = verb({
 export const wait = verb({
   name: 'wait',
   topLevel: 'wait',
-  summary: 'Block until one or more containers stop, then print their exit codes',
+  summary: "Wait for containers to end, and show each one's exit code",
   usage: 'CONTAINER [CONTAINER...]',
   minArgs: 1,
   maxArgs: Infinity,
@@ -104,7 +105,7 @@ export const wait = verb({
 export const rename = verb({
   name: 'rename',
   topLevel: 'rename',
-  summary: 'Rename a container',
+  summary: 'Give a container another name',
   usage: 'CONTAINER NEW_NAME',
   minArgs: 2,
   flags: {},
@@ -121,8 +122,8 @@ export const rename = verb({
 
 export const prune = verb({
   name: 'prune',
-  summary: 'Remove all stopped containers',
-  flags: pruneFlags('until=<timestamp>'),
+  summary: 'Delete every container that is not running',
+  flags: pruneFlags('until=24h'),
   async run({ context, flags }) {
     if (!flags.force && !(await confirmWarning(context, 'WARNING! This will remove all stopped containers.'))) return 0
     const { ContainersDeleted: ids, SpaceReclaimed: bytes } = await context.api.containers.prune(

@@ -13,21 +13,17 @@ const couldBeShortId = (ref: string): boolean => /^[a-f][0-9a-f]{0,5}$/.test(ref
 export const logs = verb({
   name: 'logs',
   topLevel: 'logs',
-  summary: 'Fetch the logs of a container, stack or service',
+  summary: 'Print what a container, stack or service has logged',
   details: 'A name that no container has stands for a stack, or else for a service. Their logs are merged by time.',
   usage: 'CONTAINER|STACK|SERVICE',
   minArgs: 1,
   flags: {
     details: logFlags.details,
     follow: logFlags.follow,
-    since: flag.string(
-      'Show logs since timestamp (e.g. "2013-01-02T13:23:37Z") or relative (e.g. "42m" for 42 minutes)',
-    ),
+    since: flag.string('Begin at this time ("2026-05-01T08:00:00Z"), or this long ago ("30m")'),
     tail: logFlags.tail,
     timestamps: logFlags.timestamps,
-    until: flag.string(
-      'Show logs before a timestamp (e.g. "2013-01-02T13:23:37Z") or relative (e.g. "42m" for 42 minutes)',
-    ),
+    until: flag.string('End at this time ("2026-05-01T09:00:00Z"), or this long ago ("10m")'),
   },
   async run({ context, args: [ref = ''], flags }) {
     const { containers } = context.api

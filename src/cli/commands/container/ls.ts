@@ -64,16 +64,16 @@ export const ls = verb({
   name: 'ls',
   aliases: ['list', 'ps'],
   topLevel: 'ps',
-  summary: 'List containers',
+  summary: 'Show containers with their state and ports',
   flags: {
     ...listFlags,
     ...allNodesFlag,
-    quiet: flag.bool('Only display container IDs', { short: 'q' }),
-    all: flag.bool('Show all containers (default shows just running)', { short: 'a' }),
-    last: flag.int('Show n last created containers (includes all states)', { short: 'n', default: -1 }),
-    latest: flag.bool('Show the latest created container (includes all states)', { short: 'l' }),
-    'no-trunc': flag.bool("Don't truncate output"),
-    size: flag.bool('Display total file sizes', { short: 's' }),
+    quiet: flag.bool('Print IDs and nothing else', { short: 'q' }),
+    all: flag.bool('Include containers that are not running', { short: 'a' }),
+    last: flag.int('Show only this many of the newest containers, running or not', { short: 'n', default: -1 }),
+    latest: flag.bool('Show only the newest container, running or not', { short: 'l' }),
+    'no-trunc': flag.bool('Print long values in full'),
+    size: flag.bool('Add the disk space that each container takes', { short: 's' }),
   },
   run({ context, flags: given }) {
     const flags = given['all-nodes'] ? given : withConfiguredFormat(context, 'psFormat', given)

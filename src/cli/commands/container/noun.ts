@@ -13,7 +13,7 @@ import { start } from './start.js'
 import { stats } from './stats.js'
 import { update } from './update.js'
 
-export const container = noun('container', 'Manage containers', [
+export const container = noun('container', 'Run and examine single containers on one host', [
   attach,
   commit,
   cp,

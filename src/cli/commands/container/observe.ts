@@ -9,7 +9,7 @@ import { escapeControls } from '../../terminal-text.js'
 export const top = verb({
   name: 'top',
   topLevel: 'top',
-  summary: 'Display the running processes of a container',
+  summary: 'Show what runs inside a container',
   usage: 'CONTAINER [ps OPTIONS]',
   minArgs: 1,
   maxArgs: Infinity,
@@ -29,7 +29,7 @@ const changeLetters = ['C', 'A', 'D']
 export const diff = verb({
   name: 'diff',
   topLevel: 'diff',
-  summary: "Inspect changes to files or directories on a container's filesystem",
+  summary: 'List the files that a container has added, changed or deleted',
   usage: 'CONTAINER',
   minArgs: 1,
   flags: {},
@@ -44,7 +44,7 @@ export const diff = verb({
 export const port = verb({
   name: 'port',
   topLevel: 'port',
-  summary: 'List port mappings or a specific mapping for the container',
+  summary: "Show where on the host a container's ports are published",
   usage: 'CONTAINER [PRIVATE_PORT[/PROTO]]',
   minArgs: 1,
   maxArgs: 2,
@@ -72,13 +72,13 @@ export const port = verb({
 
 export const inspect = verb({
   name: 'inspect',
-  summary: 'Display detailed information on one or more containers',
+  summary: 'Print the full details of containers',
   usage: 'CONTAINER [CONTAINER...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
     format: flag.string(inspectFormatHelp, { short: 'f' }),
-    size: flag.bool('Display total file sizes', { short: 's' }),
+    size: flag.bool('Add the disk space that each container takes', { short: 's' }),
   },
   run: ({ context, args, flags }) =>
     inspectEach(

@@ -11,10 +11,10 @@ import { detachKeysOf } from '../../options/configured.js'
 const runFlags = {
   ...createFlags,
   ...pullFlags,
-  pull: flag.string('Pull image before running ("always", "missing", "never")', { default: 'missing' }),
-  detach: flag.bool('Run container in background and print container ID', { short: 'd' }),
-  'detach-keys': flag.string('Override the key sequence for detaching a container'),
-  'sig-proxy': flag.bool('Proxy received signals to the process', { default: true }),
+  pull: flag.string('When to download the image ("always", "missing", "never")', { default: 'missing' }),
+  detach: flag.bool("Print the container's ID and return, leaving it running", { short: 'd' }),
+  'detach-keys': flag.string('Keys that disconnect you and leave it running, in place of ctrl-p,ctrl-q'),
+  'sig-proxy': flag.bool('Pass signals such as Ctrl-C on to the container', { default: true }),
 } as const
 
 type RunFlags = FlagValues<typeof runFlags>
@@ -22,7 +22,7 @@ type RunFlags = FlagValues<typeof runFlags>
 export const run = verb({
   name: 'run',
   topLevel: 'run',
-  summary: 'Create and run a new container from an image',
+  summary: 'Start an image as a single container on this host',
   usage: 'IMAGE [COMMAND] [ARG...]',
   minArgs: 1,
   maxArgs: Infinity,

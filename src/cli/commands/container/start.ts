@@ -7,15 +7,15 @@ import { runSession, proxySignals, followSize, exitCodeOf } from '../../streams/
 import { detachKeysOf } from '../../options/configured.js'
 
 const startFlags = {
-  attach: flag.bool('Attach STDOUT/STDERR and forward signals', { short: 'a' }),
-  'detach-keys': flag.string('Override the key sequence for detaching a container'),
-  interactive: flag.bool("Attach container's STDIN", { short: 'i' }),
+  attach: flag.bool("Show the container's output, and pass signals on to it", { short: 'a' }),
+  'detach-keys': flag.string('Keys that disconnect you and leave it running, in place of ctrl-p,ctrl-q'),
+  interactive: flag.bool('Send your input to the container', { short: 'i' }),
 } as const
 
 export const start = verb({
   name: 'start',
   topLevel: 'start',
-  summary: 'Start one or more stopped containers',
+  summary: 'Run containers that were created or stopped earlier',
   usage: 'CONTAINER [CONTAINER...]',
   minArgs: 1,
   maxArgs: Infinity,

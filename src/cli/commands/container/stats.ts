@@ -51,14 +51,14 @@ function statsListing(noTrunc: boolean): Listing<StatsRow> {
 export const stats = verb({
   name: 'stats',
   topLevel: 'stats',
-  summary: 'Display a live stream of container(s) resource usage statistics',
+  summary: 'Watch the CPU, memory, traffic and disk I/O of containers',
   usage: '[CONTAINER...]',
   maxArgs: Infinity,
   flags: {
-    all: flag.bool('Show all containers (default shows just running)', { short: 'a' }),
+    all: flag.bool('Include containers that are not running', { short: 'a' }),
     format: flag.string(listFormatHelp),
-    'no-stream': flag.bool('Disable streaming stats and only pull the first result'),
-    'no-trunc': flag.bool('Do not truncate output'),
+    'no-stream': flag.bool('Print one reading and exit'),
+    'no-trunc': flag.bool('Print long values in full'),
   },
   async run({ context, args, flags: given }) {
     const flags = withConfiguredFormat(context, 'statsFormat', given)

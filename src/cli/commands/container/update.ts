@@ -9,29 +9,29 @@ import { restartPolicy } from './create-flags.js'
 export const update = verb({
   name: 'update',
   topLevel: 'update',
-  summary: 'Update configuration of one or more containers',
+  summary: 'Change the limits or the restart policy of containers',
   usage: 'CONTAINER [CONTAINER...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
-    'blkio-weight': flag.int('Block IO (relative weight), between 10 and 1000, or 0 to disable (default 0)', {
+    'blkio-weight': flag.int('Weight against other containers when disks are busy, from 10 to 1000 (default 0, none)', {
       valueName: 'uint16',
     }),
-    'cpu-period': flag.int('Limit CPU CFS (Completely Fair Scheduler) period'),
-    'cpu-quota': flag.int('Limit CPU CFS (Completely Fair Scheduler) quota'),
-    'cpu-rt-period': flag.int('Limit the CPU real-time period in microseconds'),
-    'cpu-rt-runtime': flag.int('Limit the CPU real-time runtime in microseconds'),
-    'cpu-shares': flag.int('CPU shares (relative weight)', { short: 'c' }),
-    cpus: flag.string('Number of CPUs', { valueName: 'decimal' }),
-    'cpuset-cpus': flag.string('CPUs in which to allow execution (0-3, 0,1)'),
-    'cpuset-mems': flag.string('MEMs in which to allow execution (0-3, 0,1)'),
-    memory: flag.bytes('Memory limit', { short: 'm' }),
-    'memory-reservation': flag.bytes('Memory soft limit'),
-    'memory-swap': flag.string('Swap limit equal to memory plus swap: -1 to enable unlimited swap', {
+    'cpu-period': flag.int('Length of the period that --cpu-quota refers to, in microseconds'),
+    'cpu-quota': flag.int('Microseconds of CPU time allowed in each --cpu-period'),
+    'cpu-rt-period': flag.int('Length of the period that --cpu-rt-runtime refers to, in microseconds'),
+    'cpu-rt-runtime': flag.int('Microseconds of real-time scheduling allowed in each --cpu-rt-period'),
+    'cpu-shares': flag.int('Weight against other containers when the CPUs are busy', { short: 'c' }),
+    cpus: flag.string('Most CPUs that the container may use, such as 0.5', { valueName: 'decimal' }),
+    'cpuset-cpus': flag.string('Run only on these CPUs, such as 0-2 or 1,3'),
+    'cpuset-mems': flag.string('Use only the memory of these NUMA nodes, such as 0-2 or 1,3'),
+    memory: flag.bytes('Most memory that a container may use, such as 512M', { short: 'm' }),
+    'memory-reservation': flag.bytes('Memory that the container may keep when the host runs short'),
+    'memory-swap': flag.string('Most memory and swap together; -1 allows any amount of swap', {
       valueName: 'bytes',
     }),
-    'pids-limit': flag.int('Tune container pids limit (set -1 for unlimited)'),
-    restart: flag.string('Restart policy to apply when a container exits'),
+    'pids-limit': flag.int('Most processes and threads that the container may have (-1 for no limit)'),
+    restart: flag.string('When to start it again ("no", "on-failure[:TRIES]", "unless-stopped", "always")'),
   },
   async run({ context, args, flags, given }) {
     if (given.size === 0) throw invalid('you must provide one or more flags when using this command')

@@ -29,7 +29,10 @@ export const login = verb({
     checkName(name)
     const before = store.has(name) ? store.get(name) : undefined
     // It may have the only copy of its key.
-    if (before && !before.issuer) throw invalid(`context "${name}" is not from a sign-in: choose another name`)
+    if (before && !before.issuer)
+      throw invalid(
+        `context "${name}" already exists, and signing in would overwrite its settings and any key: choose another name`,
+      )
     const swarm = given === undefined ? addressOf(name, before) : parseSwarmAddress(given, 'this')
     const [host] = context.globals.host
     if (host && parseHost(host, true).kind === 'tcp') swarm.managers = managersOf({ host })

@@ -31,8 +31,8 @@ const listing: Listing<Row> = {
 const ls = verb({
   name: 'ls',
   aliases: ['list'],
-  summary: 'List contexts',
-  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Only show context names', { short: 'q' }) },
+  summary: 'Show the saved contexts, and mark the current one',
+  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Print names and nothing else', { short: 'q' }) },
   run({ context, flags }) {
     const current = contextNameOf(context.globals, context.environment)
     const contexts = [defaultRow(context), ...storeOf(context).list()]
@@ -50,21 +50,21 @@ const ls = verb({
   },
 })
 
-const description = flag.string('Description of the context')
+const description = flag.string('Note that "skep context ls" shows beside the name')
 const endpoint = flag.string(
-  'set the endpoint: host=tcp://myserver:2376,ca=~/ca.pem,cert=~/cert.pem,key=~/key.pem,skip-tls-verify=false',
+  'How to reach the daemon, as host=ADDRESS[,ca=FILE,cert=FILE,key=FILE,skip-tls-verify=true]',
   { valueName: 'stringToString' },
 )
 
 const create = verb({
   name: 'create',
-  summary: 'Create a context',
+  summary: 'Save the address of a daemon under a name',
   usage: 'CONTEXT',
   minArgs: 1,
   flags: {
     description,
     docker: endpoint,
-    from: flag.string('create context from a named context'),
+    from: flag.string('Copy the settings of this context'),
   },
   async run({ context, args: [name = ''], flags }) {
     const store = storeOf(context)
@@ -90,7 +90,7 @@ const create = verb({
 
 const update = verb({
   name: 'update',
-  summary: 'Update a context',
+  summary: 'Change the address or description of a context',
   usage: 'CONTEXT',
   minArgs: 1,
   flags: { description, docker: endpoint },
@@ -107,7 +107,7 @@ const update = verb({
 
 const inspect = verb({
   name: 'inspect',
-  summary: 'Display detailed information on one or more contexts',
+  summary: 'Print the full details of contexts',
   usage: '[CONTEXT] [CONTEXT...]',
   maxArgs: Infinity,
   flags: { format: flag.string(inspectFormatHelp, { short: 'f' }) },
@@ -130,7 +130,7 @@ const inspect = verb({
 
 const use = verb({
   name: 'use',
-  summary: 'Set the current skep context',
+  summary: 'Send all further commands to this context',
   usage: 'CONTEXT',
   minArgs: 1,
   flags: {},
@@ -153,11 +153,11 @@ const use = verb({
 const rm = verb({
   name: 'rm',
   aliases: ['remove'],
-  summary: 'Remove one or more contexts',
+  summary: 'Forget saved contexts',
   usage: 'CONTEXT [CONTEXT...]',
   minArgs: 1,
   maxArgs: Infinity,
-  flags: { force: flag.bool('Force the removal of a context in use', { short: 'f' }) },
+  flags: { force: flag.bool('Remove it even if it is the current one', { short: 'f' }) },
   run: ({ context, args, flags }) =>
     forEachArgument(context, args, (name) => {
       const store = storeOf(context)
@@ -173,7 +173,7 @@ const rm = verb({
 
 const show = verb({
   name: 'show',
-  summary: 'Print the name of the current context',
+  summary: 'Say which context commands go to',
   flags: {},
   run({ context }) {
     context.stdout.write(`${contextNameOf(context.globals, context.environment)}\n`)
@@ -181,7 +181,7 @@ const show = verb({
   },
 })
 
-export const context = noun('context', 'Manage contexts', [
+export const context = noun('context', 'Choose the host or swarm that commands go to', [
   create,
   exportContext,
   importContext,

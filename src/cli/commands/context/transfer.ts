@@ -13,7 +13,7 @@ import { contextOf, storeOf } from './stored.js'
 
 export const exportContext = verb({
   name: 'export',
-  summary: 'Export a context to a tar archive FILE or a tar stream on STDOUT.',
+  summary: 'Pack a context for use on another machine',
   usage: 'CONTEXT [FILE|-]',
   minArgs: 1,
   maxArgs: 2,
@@ -56,7 +56,7 @@ function keyOf(portable: PortableContext): PortableKey {
 
 export const importContext = verb({
   name: 'import',
-  summary: 'Import a context from a tar file',
+  summary: 'Add a context that "skep context export" has packed',
   usage: 'CONTEXT FILE|-',
   minArgs: 2,
   flags: {},

@@ -36,19 +36,17 @@ function clientOf({ api }: Context, kind: Kind) {
 }
 
 function dataNoun(kind: Kind): Noun {
-  const title = kind.replace(/^./, (letter) => letter.toUpperCase())
   const NAME = kind.toUpperCase()
   const create = verb({
     name: 'create',
-    summary:
-      kind === 'secret' ? 'Create a secret from a file or STDIN as content' : 'Create a config from a file or STDIN',
+    summary: `Store a file, or standard input, as a ${kind}`,
     usage: kind === 'secret' ? 'SECRET [file|-]' : 'CONFIG file|-',
     minArgs: kind === 'secret' ? 1 : 2,
     maxArgs: 2,
     flags: {
-      label: flag.list(`${title} labels`, { short: 'l' }),
-      'template-driver': flag.string('Template driver'),
-      ...(kind === 'secret' && { driver: flag.string('Secret driver', { short: 'd' }) }),
+      label: flag.list(`Put the label KEY=VALUE on the ${kind}`, { short: 'l' }),
+      'template-driver': flag.string('Expand the content as a template for each task ("golang")'),
+      ...(kind === 'secret' && { driver: flag.string('Plugin that supplies the value', { short: 'd' }) }),
     },
     async run({ context, args: [name = '', file], flags }) {
       const driver = 'driver' in flags && typeof flags.driver === 'string' ? flags.driver : undefined
@@ -65,13 +63,13 @@ function dataNoun(kind: Kind): Noun {
   })
   const inspect = verb({
     name: 'inspect',
-    summary: `Display detailed information on one or more ${kind}s`,
+    summary: `Print the details of ${kind}s`,
     usage: `${NAME} [${NAME}...]`,
     minArgs: 1,
     maxArgs: Infinity,
     flags: {
       format: flag.string(inspectFormatHelp, { short: 'f' }),
-      pretty: flag.bool('Print the information in a human friendly format'),
+      pretty: flag.bool('Print a readable summary instead of JSON'),
     },
     async run({ context, args, flags }) {
       if (flags.pretty && flags.format !== undefined)
@@ -86,7 +84,7 @@ function dataNoun(kind: Kind): Noun {
   const ls = verb({
     name: 'ls',
     aliases: ['list'],
-    summary: `List ${kind}s`,
+    summary: `Show the swarm's ${kind}s with their ages`,
     flags: listFlags,
     async run({ context, flags }) {
       const objects: (Secret | Config)[] = await clientOf(context, kind).list(filterValues(flags.filter))
@@ -102,7 +100,7 @@ function dataNoun(kind: Kind): Noun {
   const rm = verb({
     name: 'rm',
     aliases: ['remove'],
-    summary: `Remove one or more ${kind}s`,
+    summary: `Delete ${kind}s that no service uses`,
     usage: `${NAME} [${NAME}...]`,
     minArgs: 1,
     maxArgs: Infinity,
@@ -113,7 +111,8 @@ function dataNoun(kind: Kind): Noun {
         return ref
       }),
   })
-  return noun(kind, `Manage Swarm ${kind}s`, [create, inspect, ls, rm, updateVerb(kind)])
+  const contents = kind === 'secret' ? 'passwords and keys' : 'configuration files'
+  return noun(kind, `Store ${contents} for services`, [create, inspect, ls, rm, updateVerb(kind)])
 }
 
 /** Not in Docker: a new content for the same name. */
@@ -125,11 +124,11 @@ function updateVerb(kind: Kind) {
     minArgs: 1,
     maxArgs: 2,
     flags: {
-      detach: flag.bool('Exit immediately instead of waiting for the services to converge', { short: 'd' }),
+      detach: flag.bool('Return at once, while the services are updated in the background', { short: 'd' }),
       'drop-old': flag.bool('Drop all earlier content, so that no rollback brings it back (needs no file)'),
       ...planFlags,
       ...waitFlags,
-      quiet: flag.bool('Suppress progress output', { short: 'q' }),
+      quiet: flag.bool('Show no progress', { short: 'q' }),
     },
     async run({ context, args: [ref = '', file], flags }) {
       const dropsOld = flags['drop-old']

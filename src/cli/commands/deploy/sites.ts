@@ -14,6 +14,7 @@ const startMaxMs = 30_000
 /** The proxies and the routing mesh learn of a change a little after its verdict. */
 const lagMaxMs = 2_000
 const pollMs = 250
+const localRemark = ' (only on the hosts themselves)'
 
 /** Many files publish a spare port, such as a debugger's. Its service works if it answers elsewhere. */
 export function isBroken(site: Site, all: readonly Site[]): boolean {
@@ -58,9 +59,15 @@ export async function describeSites(context: Context, sites: readonly Site[]): P
     const { Service: service, State: state, Detail: detail } = site
     const address = addressOf(site, host)
     if (state !== 'answers') return `Service ${service} at ${address}: ${describeSiteState(site)}\n`
-    return `Service ${service} answers at ${address}${detail && ` (${detail})`}\n`
+    const remark = leadsToLaptop(context, site) ? localRemark : ''
+    return `Service ${service} answers at ${address}${remark}${detail && ` (${detail})`}\n`
   })
   return lines.join('')
+}
+
+/** A browser sends `*.localhost` to its own machine, which is not the host when the command comes over ssh. */
+function leadsToLaptop({ host }: Context, { Address: address }: Site): boolean {
+  return /^\w+:\/\/([^/]+\.)?localhost([:/]|$)/.test(address) && parseHost(host, false).kind === 'ssh'
 }
 
 /** Explains why failing routes have no certificate, such as a name without a DNS record. */
@@ -76,7 +83,7 @@ export async function explainCertificates({ api }: Context, sites: readonly Site
 export function addressOf({ Kind: kind, Address: address, Status: status }: Site, host: string): string {
   if (kind === 'route') return address
   const place = `${address.includes(':') ? '' : addressPrefix(host)}${address.replace(/\/tcp$/, '')}`
-  const remark = /^(127\.|\[::1\])/.test(address) ? ' (only on the hosts themselves)' : ''
+  const remark = /^(127\.|\[::1\])/.test(address) ? localRemark : ''
   return `${status === undefined ? '' : 'http://'}${place}${remark}`
 }
 

@@ -22,7 +22,7 @@ import { inspectTarget, offerSwarm } from './swarm.js'
 
 const deployFlags = {
   'env-file': flag.list('Read the variables of the Compose file from this file instead of .env'),
-  file: flag.list('Compose file, or "-" to read from stdin (default: as Compose finds it)', { short: 'f' }),
+  file: flag.list('Compose file to use; "-" is standard input (default: as Compose finds it)', { short: 'f' }),
   ...planFlags,
   profile: flag.list('Also deploy the services of this profile'),
   quiet: flag.bool('Print only questions, warnings, failures and the addresses', { short: 'q' }),

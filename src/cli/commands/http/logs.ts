@@ -18,11 +18,9 @@ export const logs = verb({
   flags: {
     follow: logFlags.follow,
     format: flag.string(inspectFormatHelp),
-    since: flag.string(
-      'Show logs since timestamp (e.g. "2013-01-02T13:23:37Z") or relative (e.g. "42m" for 42 minutes)',
-    ),
+    since: flag.string('Begin at this time ("2026-05-01T08:00:00Z"), or this long ago ("30m")'),
     tail: logFlags.tail,
-    until: flag.string('Show logs before a timestamp (e.g. "2013-01-02T13:23:37Z") or relative (e.g. "42m")'),
+    until: flag.string('End at this time ("2026-05-01T09:00:00Z"), or this long ago ("10m")'),
   },
   async run({ context, args: [ref], flags }) {
     const nowMs = context.clock.nowMs()

@@ -37,7 +37,7 @@ export const ls = verb({
   name: 'ls',
   aliases: ['list'],
   summary: 'List HTTP routes with their healthy tasks and their certificates',
-  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Only display URLs', { short: 'q' }) },
+  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Print URLs and nothing else', { short: 'q' }) },
   async run({ context, flags }) {
     const [routes, problems] = await Promise.all([context.api.http.list(), context.api.http.listProxyProblems()])
     const nowMs = context.clock.nowMs()

@@ -11,14 +11,11 @@ import { writeAll } from '../../streams/write-all.js'
 export const load = verb({
   name: 'load',
   topLevel: 'load',
-  summary: 'Load an image from a tar archive or STDIN',
+  summary: 'Add the images that "skep save" has packed',
   flags: {
-    input: flag.string('Read from tar archive file, instead of STDIN', { short: 'i' }),
-    platform: flag.list(
-      'Load only the given platform(s). Formatted as a comma-separated list of "os[/arch[/variant]]" (e.g., "linux/amd64,linux/arm64/v8")',
-      { valueName: 'strings' },
-    ),
-    quiet: flag.bool('Suppress the load output', { short: 'q' }),
+    input: flag.string('Archive to read (default: standard input)', { short: 'i' }),
+    platform: flag.list('Take only these platforms, such as "linux/amd64,linux/arm64"', { valueName: 'strings' }),
+    quiet: flag.bool('Show no progress', { short: 'q' }),
   },
   async run({ context, flags }) {
     if (flags.input === undefined && context.stdin.isTTY) throw invalid('requested load from stdin, but stdin is empty')
@@ -35,16 +32,13 @@ export const load = verb({
 export const save = verb({
   name: 'save',
   topLevel: 'save',
-  summary: 'Save one or more images to a tar archive (streamed to STDOUT by default)',
+  summary: 'Pack images with their layers and tags, for "skep load"',
   usage: 'IMAGE [IMAGE...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
-    output: flag.string('Write to a file, instead of STDOUT', { short: 'o' }),
-    platform: flag.list(
-      'Save only the given platform(s). Formatted as a comma-separated list of "os[/arch[/variant]]" (e.g., "linux/amd64,linux/arm64/v8")',
-      { valueName: 'strings' },
-    ),
+    output: flag.string('File that receives the archive (default: standard output)', { short: 'o' }),
+    platform: flag.list('Take only these platforms, such as "linux/amd64,linux/arm64"', { valueName: 'strings' }),
   },
   async run({ context, args, flags }) {
     const options = { platforms: flags.platform.flatMap((list) => list.split(',')) }
@@ -61,14 +55,14 @@ export const save = verb({
 export const importVerb = verb({
   name: 'import',
   topLevel: 'import',
-  summary: 'Import the contents from a tarball to create a filesystem image',
+  summary: 'Turn a tar archive of files into an image with one layer',
   usage: 'file|URL|- [REPOSITORY[:TAG]]',
   minArgs: 1,
   maxArgs: 2,
   flags: {
-    change: flag.list('Apply Dockerfile instruction to the created image', { short: 'c' }),
-    message: flag.string('Set commit message for imported image', { short: 'm' }),
-    platform: flag.string('Set platform if server is multi-platform capable'),
+    change: flag.list('Change a setting of the image with a Dockerfile line, such as "ENV MODE=test"', { short: 'c' }),
+    message: flag.string("Comment for the image's history", { short: 'm' }),
+    platform: flag.string('Platform of the image, such as "linux/arm64"'),
   },
   async run({ context, args: [file = '', reference], flags }) {
     const { name, tag } = splitReference(reference ?? '')

@@ -38,17 +38,15 @@ function listingOf(human: boolean, noTrunc: boolean, nowMs: number): Listing<Ima
 export const history = verb({
   name: 'history',
   topLevel: 'history',
-  summary: 'Show the history of an image',
+  summary: 'List the steps that made an image, with their sizes',
   usage: 'IMAGE',
   minArgs: 1,
   flags: {
     format: flag.string(listFormatHelp),
-    human: flag.bool('Print sizes and dates in human readable format', { short: 'H', default: true }),
-    'no-trunc': flag.bool("Don't truncate output"),
-    platform: flag.string(
-      'Show history for the given platform. Formatted as "os[/arch[/variant]]" (e.g., "linux/amd64")',
-    ),
-    quiet: flag.bool('Only show image IDs', { short: 'q' }),
+    human: flag.bool('Show ages and rounded sizes, rather than timestamps and bytes', { short: 'H', default: true }),
+    'no-trunc': flag.bool('Print long values in full'),
+    platform: flag.string('Which platform of the image, such as "linux/arm64"'),
+    quiet: flag.bool('Print IDs and nothing else', { short: 'q' }),
   },
   async run({ context, args: [ref = ''], flags }) {
     const items = await context.api.images.history(ref, {

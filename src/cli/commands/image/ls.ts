@@ -59,17 +59,17 @@ export const ls = verb({
   name: 'ls',
   aliases: ['list'],
   topLevel: 'images',
-  summary: 'List images',
+  summary: 'Show the images on this host',
   usage: '[REPOSITORY[:TAG]]',
   maxArgs: 1,
   flags: {
     ...listFlags,
     ...allNodesFlag,
-    quiet: flag.bool('Only show image IDs', { short: 'q' }),
-    all: flag.bool('Show all images (default hides intermediate images)', { short: 'a' }),
-    digests: flag.bool('Show digests'),
-    'no-trunc': flag.bool("Don't truncate output"),
-    tree: flag.bool('List multi-platform images as a tree'),
+    quiet: flag.bool('Print IDs and nothing else', { short: 'q' }),
+    all: flag.bool('Include the untagged images of build steps', { short: 'a' }),
+    digests: flag.bool("Add a column with each image's digest"),
+    'no-trunc': flag.bool('Print long values in full'),
+    tree: flag.bool('Show the platforms below each image'),
   },
   run({ context, args: [reference], flags, given }) {
     const filters = filterValues(flags.filter)

@@ -18,16 +18,14 @@ import { verify } from './verify.js'
 export const push = verb({
   name: 'push',
   topLevel: 'push',
-  summary: 'Upload an image to a registry',
+  summary: 'Send an image from this host to its registry',
   usage: 'NAME[:TAG]',
   minArgs: 1,
   flags: {
-    'all-tags': flag.bool('Push all tags of an image to the repository', { short: 'a' }),
+    'all-tags': flag.bool('Send every tag of the repository that this host has', { short: 'a' }),
     'disable-content-trust': flag.bool('Skip image signing', { default: true }),
-    platform: flag.string(
-      'Push a platform-specific manifest as a single-platform image to the registry ("os[/arch[/variant]]")',
-    ),
-    quiet: flag.bool('Suppress verbose output', { short: 'q' }),
+    platform: flag.string(`Send only this platform, such as "linux/arm64", without the image's index`),
+    quiet: flag.bool('Show no progress', { short: 'q' }),
   },
   async run({ context, args: [reference = ''], flags }) {
     const { name, tag, digest } = namedReference(reference)
@@ -47,15 +45,13 @@ export const push = verb({
 
 const inspect = verb({
   name: 'inspect',
-  summary: 'Display detailed information on one or more images',
+  summary: 'Print the full details of images',
   usage: 'IMAGE [IMAGE...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
     format: flag.string(inspectFormatHelp, { short: 'f' }),
-    platform: flag.string(
-      'Inspect a specific platform of the multi-platform image. Formatted as "os[/arch[/variant]]" (e.g., "linux/amd64")',
-    ),
+    platform: flag.string('Which platform of the image, such as "linux/arm64"'),
   },
   run: ({ context, args, flags: { platform, ...flags } }) =>
     inspectEach(
@@ -70,17 +66,14 @@ const rm = verb({
   name: 'rm',
   aliases: ['remove'],
   topLevel: 'rmi',
-  summary: 'Remove one or more images',
+  summary: 'Take tags off images, and delete images that have none left',
   usage: 'IMAGE [IMAGE...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
-    force: flag.bool('Force removal of the image', { short: 'f' }),
-    'no-prune': flag.bool('Do not delete untagged parents'),
-    platform: flag.list(
-      'Remove only the given platform variant. Formatted as "os[/arch[/variant]]" (e.g., "linux/amd64")',
-      { valueName: 'strings' },
-    ),
+    force: flag.bool('Remove it even if it has several tags, or a stopped container uses it', { short: 'f' }),
+    'no-prune': flag.bool('Keep the untagged images that it was built on'),
+    platform: flag.list('Delete just this platform of the image, such as "linux/arm64"', { valueName: 'strings' }),
   },
   run: ({ context, args, flags }) =>
     forEachArgument(
@@ -102,7 +95,7 @@ const rm = verb({
 const tag = verb({
   name: 'tag',
   topLevel: 'tag',
-  summary: 'Create a tag TARGET_IMAGE that refers to SOURCE_IMAGE',
+  summary: 'Give an image another name',
   usage: 'SOURCE_IMAGE[:TAG] TARGET_IMAGE[:TAG]',
   minArgs: 2,
   flags: {},
@@ -115,14 +108,14 @@ const tag = verb({
 const pull = verb({
   name: 'pull',
   topLevel: 'pull',
-  summary: 'Download an image from a registry',
+  summary: 'Fetch an image from its registry to this host',
   usage: 'NAME[:TAG|@DIGEST]',
   minArgs: 1,
   flags: {
-    'all-tags': flag.bool('Download all tagged images in the repository', { short: 'a' }),
+    'all-tags': flag.bool('Fetch every tag that the repository has', { short: 'a' }),
     'disable-content-trust': flag.bool('Skip image verification', { default: true }),
-    platform: flag.string('Set platform if server is multi-platform capable'),
-    quiet: flag.bool('Suppress verbose output', { short: 'q' }),
+    platform: flag.string('Platform of the image, such as "linux/arm64"'),
+    quiet: flag.bool('Show no progress', { short: 'q' }),
   },
   async run({ context, args: [reference = ''], flags }) {
     const { name, tag: wanted, digest } = namedReference(reference)
@@ -136,10 +129,10 @@ const pull = verb({
 
 const prune = verb({
   name: 'prune',
-  summary: 'Remove unused images',
+  summary: 'Delete untagged images that nothing uses',
   flags: {
-    ...pruneFlags('until=<timestamp>'),
-    all: flag.bool('Remove all unused images, not just dangling ones', { short: 'a' }),
+    ...pruneFlags('until=24h'),
+    all: flag.bool('Delete tagged images too, if nothing uses them', { short: 'a' }),
   },
   async run({ context, flags }) {
     const question = flags.all
@@ -160,7 +153,7 @@ const prune = verb({
   },
 })
 
-export const image = noun('image', 'Manage images', [
+export const image = noun('image', 'Build, transfer, check and delete images', [
   build,
   history,
   importVerb,

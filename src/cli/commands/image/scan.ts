@@ -53,7 +53,7 @@ export const scan = verb({
     fixed: flag.bool('Show and count only vulnerabilities that have a fix'),
     format: flag.string(listFormatHelp),
     ignore: flag.list('Vulnerabilities to ignore, by ID or alias', { valueName: 'id' }),
-    'no-trunc': flag.bool("Don't truncate output"),
+    'no-trunc': flag.bool('Print long values in full'),
     platform,
   },
   async run({ context, args: [ref = ''], flags }) {

@@ -139,7 +139,7 @@ const ls = verb({
   name: 'ls',
   aliases: ['list'],
   summary: 'List issuers',
-  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Only display names', { short: 'q' }) },
+  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Print names and nothing else', { short: 'q' }) },
   async run({ context, flags }) {
     const { Issuers } = await context.api.issuers.list()
     printListing(
@@ -173,7 +173,7 @@ const rules = verb({
   summary: 'List the rules of one issuer or of all',
   usage: '[ISSUER]',
   maxArgs: 1,
-  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Only display IDs', { short: 'q' }) },
+  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Print IDs and nothing else', { short: 'q' }) },
   async run({ context, args: [name], flags }) {
     const found = (await context.api.issuers.list()).Issuers.filter(({ Name }) => Name === (name ?? Name))
     if (name !== undefined && found.length === 0)
@@ -185,7 +185,7 @@ const rules = verb({
 
 const revoke = verb({
   name: 'revoke',
-  summary: 'Remove rules, with the keys and users that they gave',
+  summary: 'Remove sign-in rules, and the keys and users that were created through them',
   usage: 'ISSUER RULE [RULE...]',
   minArgs: 2,
   maxArgs: Infinity,

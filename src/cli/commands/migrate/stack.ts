@@ -17,7 +17,7 @@ export const stack = verb({
     from,
     'skip-anonymous-volumes': skipAnonymousVolumes,
     timeout,
-    'with-registry-auth': flag.bool('Send registry authentication details to swarm agents'),
+    'with-registry-auth': flag.bool('Give the nodes your registry login, so that they can pull private images'),
   },
   async run({ context, args, flags }) {
     if (flags.all === args.length > 0)

@@ -49,12 +49,12 @@ function listingOf(noTrunc: boolean): Listing<Network> {
 const ls = verb({
   name: 'ls',
   aliases: ['list'],
-  summary: 'List networks',
+  summary: 'Show networks with their drivers and scopes',
   flags: {
     ...listFlags,
-    filter: flag.list('Provide filter values (e.g. "driver=bridge")', { short: 'f', valueName: 'filter' }),
-    'no-trunc': flag.bool('Do not truncate the output'),
-    quiet: flag.bool('Only display network IDs', { short: 'q' }),
+    filter: flag.list('Show only what matches, such as "driver=overlay"', { short: 'f', valueName: 'filter' }),
+    'no-trunc': flag.bool('Print long values in full'),
+    quiet: flag.bool('Print IDs and nothing else', { short: 'q' }),
   },
   async run({ context, flags }) {
     const networks = await context.api.networks.list(filterValues(flags.filter))
@@ -70,13 +70,13 @@ const ls = verb({
 
 const inspect = verb({
   name: 'inspect',
-  summary: 'Display detailed information on one or more networks',
+  summary: 'Print the full details of networks',
   usage: 'NETWORK [NETWORK...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
     format: flag.string(inspectFormatHelp, { short: 'f' }),
-    verbose: flag.bool('Verbose output for diagnostics', { short: 'v' }),
+    verbose: flag.bool('Add the services and tasks on the network', { short: 'v' }),
   },
   run: ({ context, args, flags }) =>
     inspectEach(
@@ -89,17 +89,21 @@ const inspect = verb({
 
 const connect = verb({
   name: 'connect',
-  summary: 'Connect a container to a network',
+  summary: 'Put a container on a network',
   usage: 'NETWORK CONTAINER',
   minArgs: 2,
   flags: {
-    alias: flag.list('Add network-scoped alias for the container', { valueName: 'strings' }),
-    'driver-opt': flag.list('driver options for the network', { valueName: 'strings' }),
-    'gw-priority': flag.int('Highest gw-priority provides the default gateway. Accepts positive and negative values.'),
-    ip: flag.string('IPv4 address (e.g., "172.30.100.104")'),
-    ip6: flag.string('IPv6 address (e.g., "2001:db8::33")'),
-    link: flag.list('Add link to another container'),
-    'link-local-ip': flag.list('Add a link-local address for the container', { valueName: 'strings' }),
+    alias: flag.list('Another name under which the network knows the container', { valueName: 'strings' }),
+    'driver-opt': flag.list('Setting of the driver for this connection, as KEY=VALUE', { valueName: 'strings' }),
+    'gw-priority': flag.int(
+      'Rank of this network for the default route; the largest number wins, and it may be negative',
+    ),
+    ip: flag.string('Fixed IPv4 address for the container on the network'),
+    ip6: flag.string('Fixed IPv6 address for the container on the network'),
+    link: flag.list('Reach another container by name, as CONTAINER[:ALIAS]'),
+    'link-local-ip': flag.list('Extra address that is not routed, from 169.254.0.0/16 or fe80::/10', {
+      valueName: 'strings',
+    }),
   },
   async run({ context, args: [network = '', container = ''], flags }) {
     const addresses = {
@@ -130,10 +134,10 @@ async function connectWarnings({ api }: Context, network: string, container: str
 
 const disconnect = verb({
   name: 'disconnect',
-  summary: 'Disconnect a container from a network',
+  summary: 'Take a container off a network',
   usage: 'NETWORK CONTAINER',
   minArgs: 2,
-  flags: { force: flag.bool('Force the container to disconnect from a network', { short: 'f' }) },
+  flags: { force: flag.bool('Disconnect it even if the container is gone', { short: 'f' }) },
   async run({ context, args: [network = '', container = ''], flags }) {
     await context.api.networks.disconnect(network, container, flags.force)
   },
@@ -145,11 +149,11 @@ const ingressWarning =
 const rm = verb({
   name: 'rm',
   aliases: ['remove'],
-  summary: 'Remove one or more networks',
+  summary: 'Delete networks that nothing is connected to',
   usage: 'NETWORK [NETWORK...]',
   minArgs: 1,
   maxArgs: Infinity,
-  flags: { force: flag.bool('Do not error if the network does not exist', { short: 'f' }) },
+  flags: { force: flag.bool('Succeed even if there is no such network', { short: 'f' }) },
   run: ({ context, args, flags }) =>
     forEachArgument(
       context,
@@ -167,8 +171,8 @@ const rm = verb({
 
 const prune = verb({
   name: 'prune',
-  summary: 'Remove all unused networks',
-  flags: pruneFlags('until=<timestamp>'),
+  summary: 'Delete every network that nothing uses',
+  flags: pruneFlags('until=24h'),
   async run({ context, flags }) {
     if (
       !flags.force &&
@@ -184,4 +188,13 @@ const prune = verb({
   },
 })
 
-export const network = noun('network', 'Manage networks', [connect, create, disconnect, inspect, ls, prune, rm, trace])
+export const network = noun('network', 'Create, connect and trace networks', [
+  connect,
+  create,
+  disconnect,
+  inspect,
+  ls,
+  prune,
+  rm,
+  trace,
+])

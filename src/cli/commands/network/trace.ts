@@ -17,7 +17,7 @@ export const trace = verb({
     'For a URL or the name of an HTTP route, a manager checks DNS, the way through a CDN or proxy, the certificate, the route and the tasks, and sends a HEAD request unless the service sleeps.',
   minArgs: 1,
   flags: {
-    format: flag.string('Format the output: "table" or "json"', { default: 'table' }),
+    format: flag.string('Print as "table" or "json"', { default: 'table' }),
     from: flag.string('Trace from this container on the node', { valueName: 'container' }),
     network: flag.string('Trace only this network'),
     node: flag.string('Trace from another node (needs a manager)'),

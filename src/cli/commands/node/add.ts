@@ -48,7 +48,7 @@ export const add = verb({
       'Address or interface for other nodes (default: the one with the route to the managers)',
     ),
     ...packageFlags,
-    role: flag.string('Role of the nodes ("worker", "manager")', { default: 'worker' }),
+    role: flag.string('Let the hosts join as "worker" or as "manager"', { default: 'worker' }),
   },
   async run({ context, args, flags }) {
     const advertised = flags['advertise-addr']

@@ -44,7 +44,7 @@ const listing: Listing<Row> = {
 export const ls = verb({
   name: 'ls',
   aliases: ['list'],
-  summary: 'List nodes in the swarm',
+  summary: 'Show every node with its state',
   flags: listFlags,
   async run({ context, flags }) {
     const [nodes, info] = await Promise.all([

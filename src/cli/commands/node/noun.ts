@@ -27,13 +27,13 @@ import { escapeInLines } from '../../terminal-text.js'
 
 const inspect = verb({
   name: 'inspect',
-  summary: 'Display detailed information on one or more nodes',
+  summary: 'Print the full details of nodes',
   usage: 'self|NODE [NODE...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
     format: flag.string(inspectFormatHelp, { short: 'f' }),
-    pretty: flag.bool('Print the information in a human friendly format'),
+    pretty: flag.bool('Print a readable summary instead of JSON'),
   },
   async run({ context, args, flags }) {
     if (flags.pretty && flags.format !== undefined) throw invalid('--format is incompatible with human friendly format')
@@ -47,18 +47,20 @@ const inspect = verb({
 
 const update = verb({
   name: 'update',
-  summary: 'Update a node',
+  summary: 'Drain a node, or change its role or labels',
   details:
     'Draining a node moves the local volumes of services to other nodes. The command waits for the moves and for members of clusters, and exits with 1 if one of these stays, or a task whose bound paths no other node has.',
   usage: 'NODE',
   minArgs: 1,
   flags: {
-    availability: flag.string('Availability of the node ("active", "pause", "drain")'),
-    detach: flag.bool('Exit immediately instead of waiting for the volumes of a drained node to move', { short: 'd' }),
-    'label-add': flag.list('Add or update a node label ("key=value")'),
-    'label-rm': flag.list('Remove a node label if exists'),
+    availability: flag.string(
+      'Whether the node takes tasks ("active"), takes no new ones ("pause") or gives all up ("drain")',
+    ),
+    detach: flag.bool("Return at once, while the drained node's volumes move in the background", { short: 'd' }),
+    'label-add': flag.list('Set the label KEY=VALUE on the node'),
+    'label-rm': flag.list('Take the label with this key off the node'),
     plan: flag.bool('Only show the volumes that a drain would move, the downtime, and the data left behind'),
-    role: flag.string('Role of the node ("worker", "manager")'),
+    role: flag.string('Make it a "worker" or a "manager"'),
   },
   async run({ context, args: [ref = ''], flags, given }) {
     const availability = flags.availability === undefined ? undefined : availabilityOf(flags.availability)
@@ -122,7 +124,7 @@ function roleVerb(name: 'promote' | 'demote', role: 'manager' | 'worker', summar
 
 const ps = verb({
   name: 'ps',
-  summary: 'List tasks running on one or more nodes, defaults to current node',
+  summary: 'Show the tasks of the given nodes, or of this one',
   usage: '[NODE...]',
   maxArgs: Infinity,
   flags: taskFlags,
@@ -136,12 +138,12 @@ const ps = verb({
 const rm = verb({
   name: 'rm',
   aliases: ['remove'],
-  summary: 'Remove one or more nodes from the swarm',
+  summary: 'Make the swarm forget nodes',
   usage: 'NODE [NODE...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
-    force: flag.bool('Force remove a node from the swarm', { short: 'f' }),
+    force: flag.bool('Remove it even if it is not down', { short: 'f' }),
     plan: flag.bool('Only show the data that would be left on the node'),
   },
   run: ({ context, args, flags }) =>
@@ -160,17 +162,12 @@ const rm = verb({
     }),
 })
 
-export const node = noun('node', 'Manage Swarm nodes', [
+export const node = noun('node', "Add, drain, upgrade and remove the swarm's hosts", [
   ls,
   inspect,
   update,
-  roleVerb(
-    'promote',
-    'manager',
-    'Promote one or more nodes to manager in the swarm',
-    'promoted to a manager in the swarm.',
-  ),
-  roleVerb('demote', 'worker', 'Demote one or more nodes from manager in the swarm', 'demoted in the swarm.'),
+  roleVerb('promote', 'manager', 'Turn workers into managers', 'promoted to a manager in the swarm.'),
+  roleVerb('demote', 'worker', 'Turn managers into workers', 'demoted in the swarm.'),
   add,
   ps,
   reboot,

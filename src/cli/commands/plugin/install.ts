@@ -10,19 +10,19 @@ import { askYesNo } from '../../prune.js'
 
 const grantFlags = {
   'disable-content-trust': flag.bool('Skip image verification', { default: true, hidden: true }),
-  'grant-all-permissions': flag.bool('Grant all permissions necessary to run the plugin'),
+  'grant-all-permissions': flag.bool('Give the plugin the privileges that it wants, without asking'),
 } as const
 
 export const install = verb({
   name: 'install',
-  summary: 'Install a plugin',
+  summary: 'Download a plugin and start it',
   usage: 'PLUGIN [KEY=VALUE...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
     ...grantFlags,
-    alias: flag.string('Local name for plugin'),
-    disable: flag.bool('Do not enable the plugin on install'),
+    alias: flag.string('What to call the plugin on this host'),
+    disable: flag.bool('Download it without starting it'),
   },
   async run({ context, args: [remote = '', ...settings], flags }) {
     if (flags.alias !== undefined && splitReference(flags.alias).digest !== '')
@@ -42,13 +42,13 @@ export const install = verb({
 
 export const upgrade = verb({
   name: 'upgrade',
-  summary: 'Upgrade an existing plugin',
+  summary: 'Replace a disabled plugin with another version',
   usage: 'PLUGIN [REMOTE]',
   minArgs: 1,
   maxArgs: 2,
   flags: {
     ...grantFlags,
-    'skip-remote-check': flag.bool('Do not check if specified remote plugin matches existing plugin image'),
+    'skip-remote-check': flag.bool('Do not ask if the new version comes under another name'),
   },
   async run({ context, args: [ref = '', given], flags }) {
     const { plugins } = context.api

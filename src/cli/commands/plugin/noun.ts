@@ -26,11 +26,10 @@ import { withConfiguredFormat } from '../../options/configured.js'
 
 const create = verb({
   name: 'create',
-  summary:
-    'Create a plugin from a rootfs and configuration. Plugin data directory must contain config.json and rootfs directory.',
+  summary: 'Make a plugin of a directory that has config.json and rootfs/',
   usage: 'PLUGIN PLUGIN-DATA-DIR',
   minArgs: 2,
-  flags: { compress: flag.bool('Compress the context using gzip') },
+  flags: { compress: flag.bool('Gzip the files on their way to the daemon') },
   async run({ context, args: [name = '', given = ''], flags }) {
     const folder = resolve(given)
     if (!statSync(folder, { throwIfNoEntry: false })) throw invalid(`lstat ${folder}: no such file or directory`)
@@ -85,11 +84,11 @@ const listing: Listing<Row> = {
 const ls = verb({
   name: 'ls',
   aliases: ['list'],
-  summary: 'List plugins',
+  summary: 'Show the installed plugins, and whether they are enabled',
   flags: {
     ...listFlags,
-    'no-trunc': flag.bool("Don't truncate output"),
-    quiet: flag.bool('Only display plugin IDs', { short: 'q' }),
+    'no-trunc': flag.bool('Print long values in full'),
+    quiet: flag.bool('Print IDs and nothing else', { short: 'q' }),
   },
   async run({ context, flags }) {
     const plugins = await context.api.plugins.list(filterValues(flags.filter))
@@ -107,7 +106,7 @@ const ls = verb({
 
 const inspect = verb({
   name: 'inspect',
-  summary: 'Display detailed information on one or more plugins',
+  summary: 'Print the full details of plugins',
   usage: 'PLUGIN [PLUGIN...]',
   minArgs: 1,
   maxArgs: Infinity,
@@ -123,10 +122,10 @@ const inspect = verb({
 
 const enable = verb({
   name: 'enable',
-  summary: 'Enable a plugin',
+  summary: 'Start an installed plugin',
   usage: 'PLUGIN',
   minArgs: 1,
-  flags: { timeout: flag.int('HTTP client timeout (in seconds)', { default: 30 }) },
+  flags: { timeout: flag.int('Seconds to wait for the plugin to answer', { default: 30 }) },
   async run({ context, args: [name = ''], flags }) {
     if (flags.timeout < 0) throw invalid(`negative timeout ${flags.timeout} is invalid`)
     await context.api.plugins.enable(name, flags.timeout)
@@ -136,10 +135,10 @@ const enable = verb({
 
 const disable = verb({
   name: 'disable',
-  summary: 'Disable a plugin',
+  summary: 'Stop a plugin, and keep it installed',
   usage: 'PLUGIN',
   minArgs: 1,
-  flags: { force: flag.bool('Force the disable of an active plugin', { short: 'f' }) },
+  flags: { force: flag.bool('Stop it even if it is in use', { short: 'f' }) },
   async run({ context, args: [name = ''], flags }) {
     await context.api.plugins.disable(name, flags.force)
     context.stdout.write(`${name}\n`)
@@ -149,11 +148,11 @@ const disable = verb({
 const rm = verb({
   name: 'rm',
   aliases: ['remove'],
-  summary: 'Remove one or more plugins',
+  summary: 'Delete plugins from this host',
   usage: 'PLUGIN [PLUGIN...]',
   minArgs: 1,
   maxArgs: Infinity,
-  flags: { force: flag.bool('Force the removal of an active plugin', { short: 'f' }) },
+  flags: { force: flag.bool('Delete it even if it is enabled', { short: 'f' }) },
   run: ({ context, args, flags }) =>
     forEachArgument(context, args, async (name) => {
       await context.api.plugins.remove(name, flags.force)
@@ -163,7 +162,7 @@ const rm = verb({
 
 const set = verb({
   name: 'set',
-  summary: 'Change settings for a plugin',
+  summary: 'Set the variables, mounts, devices or arguments of a plugin',
   usage: 'PLUGIN KEY=VALUE [KEY=VALUE...]',
   minArgs: 2,
   maxArgs: Infinity,
@@ -174,7 +173,7 @@ const set = verb({
 
 const push = verb({
   name: 'push',
-  summary: 'Push a plugin to a registry',
+  summary: 'Send a plugin from this host to its registry',
   usage: 'PLUGIN[:TAG]',
   minArgs: 1,
   flags: { 'disable-content-trust': flag.bool('Skip image signing', { default: true, hidden: true }) },
@@ -184,7 +183,7 @@ const push = verb({
   },
 })
 
-export const plugin = noun('plugin', 'Manage plugins', [
+export const plugin = noun('plugin', 'Install and configure Docker plugins', [
   create,
   disable,
   enable,

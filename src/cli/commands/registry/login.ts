@@ -9,13 +9,16 @@ import { prompt, secretFrom } from '../../prompt.js'
 
 export const login = verb({
   name: 'login',
-  summary: 'Authenticate to a registry',
+  summary: 'Check and save your login for a registry',
   usage: '[SERVER]',
   maxArgs: 1,
   flags: {
-    password: flag.string('Password or Personal Access Token (PAT)', { short: 'p' }),
-    'password-stdin': flag.bool('Take the Password or Personal Access Token (PAT) from stdin'),
-    username: flag.string('Username', { short: 'u' }),
+    password: flag.string(
+      'Your password or token; other users of this machine can see it, so prefer --password-stdin',
+      { short: 'p' },
+    ),
+    'password-stdin': flag.bool('Read the password or token from standard input'),
+    username: flag.string('Your account at the registry', { short: 'u' }),
   },
   async run({ context, args: [server = ''], flags }) {
     if (flags.password !== undefined && flags['password-stdin'])
@@ -94,7 +97,7 @@ async function promptForCredentials(
 
 export const logout = verb({
   name: 'logout',
-  summary: 'Log out from a registry',
+  summary: 'Forget your login for a registry',
   usage: '[SERVER]',
   maxArgs: 1,
   flags: {},

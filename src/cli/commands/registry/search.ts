@@ -26,14 +26,14 @@ function listingOf(noTrunc: boolean): Listing<ImageSearchResponseItem> {
 
 export const search = verb({
   name: 'search',
-  summary: 'Search Docker Hub, or the registry of TERM, for images',
+  summary: 'Find repositories in the registry that TERM names, or else on Docker Hub',
   usage: 'TERM',
   minArgs: 1,
   flags: {
-    filter: flag.list('Filter output based on conditions provided', { short: 'f', valueName: 'filter' }),
+    filter: flag.list('Show only what matches KEY=VALUE', { short: 'f', valueName: 'filter' }),
     format: flag.string(listFormatHelp),
-    limit: flag.int('Max number of search results'),
-    'no-trunc': flag.bool("Don't truncate output"),
+    limit: flag.int('Show at most this many repositories'),
+    'no-trunc': flag.bool('Print long values in full'),
   },
   async run({ context, args: [term = ''], flags }) {
     const auth = await registryAuthOf(context, term)

@@ -18,7 +18,7 @@ import { applySettingFlags } from './apply-settings.js'
 
 export const create = verb({
   name: 'create',
-  summary: 'Create a new service',
+  summary: 'Run an image as a service in the swarm',
   usage: 'IMAGE [COMMAND] [ARG...]',
   minArgs: 1,
   maxArgs: Infinity,

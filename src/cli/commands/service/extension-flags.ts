@@ -36,10 +36,10 @@ const fields = {
 /** Flags that `create` and `update` share. */
 export const extensionFlags = {
   'cgroup-parent': runFlags['cgroup-parent'],
-  cgroupns: flag.string('Cgroup namespace to use (host|private)'),
+  cgroupns: flag.string(`Share the host's cgroup namespace ("host"), or get a new one ("private")`),
   'cpu-period': runFlags['cpu-period'],
   'cpu-quota': runFlags['cpu-quota'],
-  'cpu-shares': flag.int('CPU shares (relative weight)'),
+  'cpu-shares': flag.int('Weight against other containers when the CPUs are busy'),
   'cpuset-cpus': runFlags['cpuset-cpus'],
   domainname: runFlags.domainname,
   gpus: flag.string("GPUs for each task ('all' for all GPUs of its node, 0 for none)", { valueName: 'gpu-request' }),
@@ -47,8 +47,8 @@ export const extensionFlags = {
   ip6: flag.string('IPv6 address on the first network, for a service with one task'),
   ipc: runFlags.ipc,
   'mac-address': flag.string('MAC address on the first network'),
-  'memory-swap': flag.string("Limit of memory plus swap: '-1' for unlimited swap", { valueName: 'bytes' }),
-  'memory-swappiness': flag.int('Tune container memory swappiness (0 to 100)'),
+  'memory-swap': flag.string('Most memory and swap together; -1 allows any amount of swap', { valueName: 'bytes' }),
+  'memory-swappiness': flag.int('How readily the kernel swaps the container out, from 0 to 100'),
   'oom-kill-disable': runFlags['oom-kill-disable'],
   pid: runFlags.pid,
   platform: flag.string('Run tasks on nodes of this platform only (linux/arm64)'),
@@ -65,16 +65,16 @@ export const extensionCreateFlags = {
   'depends-on': flag.list('Wait for another service before starting tasks (name[:started|healthy|completed])', {
     check: dependencyOf,
   }),
-  device: flag.list('Add a host device to each container'),
-  'security-opt': flag.list('Security options'),
+  device: flag.list('Let each task use this device of its host'),
+  'security-opt': flag.list('Confinement setting, such as no-new-privileges or seccomp=unconfined'),
 } as const
 export const extensionUpdateFlags = {
   'depends-on-add': extensionCreateFlags['depends-on'],
   'depends-on-rm': flag.list('Remove a dependency on another service'),
   'device-add': flag.list('Add or update a host device'),
   'device-rm': flag.list('Remove a host device by its path'),
-  'security-opt-add': flag.list('Add a security option'),
-  'security-opt-rm': flag.list('Remove a security option'),
+  'security-opt-add': flag.list('Apply a confinement setting, such as no-new-privileges'),
+  'security-opt-rm': flag.list('Drop this confinement setting'),
 } as const
 
 /** Values that were given for a list, and those to remove from it. */

@@ -10,13 +10,13 @@ import { withConfiguredFormat } from '../../options/configured.js'
 
 export const inspect = verb({
   name: 'inspect',
-  summary: 'Display detailed information on one or more services',
+  summary: 'Print the full details of services',
   usage: 'SERVICE [SERVICE...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
     format: flag.string(inspectFormatHelp, { short: 'f' }),
-    pretty: flag.bool('Print the information in a human friendly format'),
+    pretty: flag.bool('Print a readable summary instead of JSON'),
   },
   async run({ context, args, flags }) {
     const { api, stdout } = context

@@ -11,7 +11,7 @@ import { writeOutput } from '../../streams/write-all.js'
 
 export const logs = verb({
   name: 'logs',
-  summary: 'Fetch the logs of services or tasks',
+  summary: 'Print what services or tasks have logged',
   usage: 'SERVICE|TASK [SERVICE|TASK...]',
   minArgs: 1,
   maxArgs: Infinity,

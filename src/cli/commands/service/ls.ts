@@ -61,7 +61,7 @@ function withRuns(listing: Listing<SwarmService>, nowMs: number): Listing<SwarmS
 export const ls = verb({
   name: 'ls',
   aliases: ['list'],
-  summary: 'List services',
+  summary: 'Show every service with its replicas, image and ports',
   flags: listFlags,
   async run({ context, flags }) {
     const services = await context.api.services.list({ status: true, filters: filterValues(flags.filter) })

@@ -24,7 +24,7 @@ import { usageVerb } from '../../usage/usage-verb.js'
 
 const ps = verb({
   name: 'ps',
-  summary: 'List the tasks of one or more services',
+  summary: 'Show where the tasks of services run, and why earlier ones ended',
   usage: 'SERVICE [SERVICE...]',
   minArgs: 1,
   maxArgs: Infinity,
@@ -74,7 +74,7 @@ async function printMoves({ api, stderr }: Context, services: readonly SwarmServ
 const rm = verb({
   name: 'rm',
   aliases: ['remove'],
-  summary: 'Remove one or more services',
+  summary: 'Delete services and stop their tasks',
   usage: 'SERVICE [SERVICE...]',
   minArgs: 1,
   maxArgs: Infinity,
@@ -86,7 +86,7 @@ const rm = verb({
     }),
 })
 
-export const service = noun('service', 'Manage Swarm services', [
+export const service = noun('service', 'Run, scale, update and examine services', [
   create,
   exec,
   inspect,

@@ -9,8 +9,8 @@ export const promote = verb({
   usage: 'SERVICE',
   minArgs: 1,
   flags: {
-    detach: flag.bool('Exit immediately instead of waiting for the service to converge', { short: 'd' }),
-    quiet: flag.bool('Suppress progress output', { short: 'q' }),
+    detach: flag.bool('Return at once, while the tasks change in the background', { short: 'd' }),
+    quiet: flag.bool('Show no progress', { short: 'q' }),
     ...waitFlags,
   },
   async run({ context, args: [ref = ''], flags }) {

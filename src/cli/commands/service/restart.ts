@@ -17,9 +17,9 @@ export const restart = verb({
   usage: 'SERVICE',
   minArgs: 1,
   flags: {
-    detach: flag.bool('Exit immediately instead of waiting for the service to converge', { short: 'd' }),
+    detach: flag.bool('Return at once, while the tasks change in the background', { short: 'd' }),
     ...planFlags,
-    quiet: flag.bool('Suppress progress output', { short: 'q' }),
+    quiet: flag.bool('Show no progress', { short: 'q' }),
     ...waitFlags,
   },
   async run({ context, args: [ref = ''], flags }) {

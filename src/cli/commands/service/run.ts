@@ -26,10 +26,10 @@ export const run = verb({
   interspersed: 'untilSecondArgument',
   flags: {
     detach: flag.bool('Run in the background, and print the name or number of the run', { short: 'd' }),
-    env: flag.list('Set environment variables for the command', { short: 'e' }),
-    interactive: flag.bool('Send STDIN to the command', { short: 'i' }),
+    env: flag.list('Pass the variable NAME=VALUE to the command', { short: 'e' }),
+    interactive: flag.bool('Send your input to the command', { short: 'i' }),
     'share-volumes': flag.bool('Allow the command to mount volumes that other tasks are writing to'),
-    tty: flag.bool('Allocate a pseudo-TTY for the command', { short: 't' }),
+    tty: flag.bool('Give the command a terminal', { short: 't' }),
   },
   async run({ context, args: [ref = '', ...command], flags }) {
     const options = { Tty: flags.tty, OpenStdin: flags.interactive, ShareVolumes: flags['share-volumes'] }

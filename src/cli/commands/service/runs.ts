@@ -19,7 +19,7 @@ export const runs = verb({
   flags: {
     format: flag.string(listFormatHelp),
     logs: flag.bool('Show the output of the runs'),
-    quiet: flag.bool('Only display the numbers or names of the runs', { short: 'q' }),
+    quiet: flag.bool('Print the numbers or names of the runs and nothing else', { short: 'q' }),
   },
   async run({ context, args: [ref = '', number], flags }) {
     const service = await context.api.services.inspect(ref)

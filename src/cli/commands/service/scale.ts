@@ -11,12 +11,12 @@ import { waitFlags } from '../../progress/wait-flags.js'
 
 export const scale = verb({
   name: 'scale',
-  summary: 'Scale one or multiple replicated services',
+  summary: 'Set how many replicas services run',
   usage: 'SERVICE=REPLICAS [SERVICE=REPLICAS...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
-    detach: flag.bool('Exit immediately instead of waiting for the service to converge', { short: 'd' }),
+    detach: flag.bool('Return at once, while the tasks change in the background', { short: 'd' }),
     ...waitFlags,
   },
   async run({ context, args, flags }) {
@@ -47,7 +47,7 @@ function scaleArgument(text: string): { ref: string; replicas: number } {
   const at = text.indexOf('=')
   if (at <= 0 || at === text.length - 1) {
     throw invalid(
-      `invalid scale specifier '${text}'.\nSee 'skep service scale --help'.\n\nUsage:  skep service scale SERVICE=REPLICAS [SERVICE=REPLICAS...]\n\nScale one or multiple replicated services`,
+      `invalid scale specifier '${text}'.\nSee 'skep service scale --help'.\n\nUsage:  skep service scale SERVICE=REPLICAS [SERVICE=REPLICAS...]\n\nSet how many replicas services run`,
     )
   }
   return { ref: text.slice(0, at), replicas: parseReplicas(text.slice(at + 1)) }

@@ -23,7 +23,7 @@ const besideRollback = new Set(['rollback', 'detach', 'quiet', 'timeout', 'plan'
 
 export const update = verb({
   name: 'update',
-  summary: 'Update a service',
+  summary: "Change a service's image or settings, with a rolling update",
   usage: 'SERVICE',
   minArgs: 1,
   flags: { ...updateFlags, ...planFlags },
@@ -105,12 +105,12 @@ async function withReferences(
 
 export const rollback = verb({
   name: 'rollback',
-  summary: "Revert changes to a service's configuration",
+  summary: 'Return a service to its previous version',
   usage: 'SERVICE',
   minArgs: 1,
   flags: {
-    detach: flag.bool('Exit immediately instead of waiting for the service to converge', { short: 'd' }),
-    quiet: flag.bool('Suppress progress output', { short: 'q' }),
+    detach: flag.bool('Return at once, while the tasks change in the background', { short: 'd' }),
+    quiet: flag.bool('Show no progress', { short: 'q' }),
     ...waitFlags,
   },
   async run({ context, args: [ref = ''], flags }) {

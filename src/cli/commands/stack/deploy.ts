@@ -14,7 +14,7 @@ import type { StackFile } from '../../stack/load.js'
 import { readSettingsOf, readStackFile } from '../../stack/read-file.js'
 
 const composeFile = flag.list(
-  'Path to a Compose file, or "-" to read from stdin (default: the Compose file in the current directory)',
+  'Compose file to use; "-" is standard input (default: the Compose file in the current directory)',
   {
     short: 'c',
     valueName: 'strings',
@@ -26,7 +26,7 @@ const resolutions = ['always', 'changed', 'never'] as const
 export const deploy = verb({
   name: 'deploy',
   aliases: ['up'],
-  summary: 'Deploy a new stack or update an existing stack',
+  summary: 'Make a stack match its Compose file',
   details:
     'A new stack replaces the Compose project of its name on this host, on the same data and with one pause. The command then always waits. If the stack fails, --timeout passes or the command is interrupted, the project runs again. --plan says what the stack does differently.',
   usage: '[STACK]',
@@ -39,12 +39,12 @@ export const deploy = verb({
     lifetime: flag.string(
       'Remove the stack this long after its last deployment (7d, "7d,volumes" to delete its volumes too, or "none"); later deployments keep it',
     ),
-    prune: flag.bool('Prune services, networks, secrets and configs that are no longer referenced'),
+    prune: flag.bool('Remove the services, networks, secrets and configs that have left the file'),
     'resolve-image': flag.string(
-      'Query the registry to resolve image digest and supported platforms ("always", "changed", "never")',
+      `When to ask the registry for a tag's digest and platforms ("always", "changed", "never")`,
       { default: 'always' },
     ),
-    'with-registry-auth': flag.bool('Send registry authentication details to Swarm agents'),
+    'with-registry-auth': flag.bool('Give the nodes your registry login, so that they can pull private images'),
   },
   async run({ context, args: [given], flags, given: givenFlags }) {
     if (given !== undefined) checkStackName(given)
@@ -76,11 +76,11 @@ export const deploy = verb({
 
 export const config = verb({
   name: 'config',
-  summary: 'Outputs the final config file, after doing merges and interpolations',
+  summary: 'Print the Compose files as one, with their variables filled in',
   flags: {
     'compose-file': composeFile,
     'env-file': envFile,
-    'skip-interpolation': flag.bool('Skip interpolation and output only merged config'),
+    'skip-interpolation': flag.bool('Leave variables as they are written'),
   },
   async run({ context, flags }) {
     const interpolate = !flags['skip-interpolation']

@@ -21,8 +21,8 @@ import { describeWaitingPlan, reportSync } from '../../stack/source-report.js'
 import { formatSource } from '../../stack/source-view.js'
 
 const syncFlags = {
-  detach: flag.bool('Exit immediately instead of waiting for the deployment', { short: 'd' }),
-  quiet: flag.bool('Suppress progress output', { short: 'q' }),
+  detach: flag.bool('Return at once, while the deployment continues in the background', { short: 'd' }),
+  quiet: flag.bool('Show no progress', { short: 'q' }),
   ...waitFlags,
 }
 const exitCodes =
@@ -46,13 +46,13 @@ export const follow = verb({
   flags: {
     branch: flag.string("Branch to follow (default: the repository's default branch)", { short: 'b' }),
     cacert: flag.string("File with the CA certificate of an HTTPS server that the managers' hosts do not trust"),
-    'compose-file': flag.list('Path to a Compose file, from --directory', { short: 'c', valueName: 'strings' }),
+    'compose-file': flag.list('Compose file to use, relative to --directory', { short: 'c', valueName: 'strings' }),
     directory: flag.string('Directory of the Compose file in the repository'),
     env: flag.list('Store a variable for the Compose file (NAME=VALUE, or NAME for its value here)', { short: 'e' }),
     'env-file': flag.list('Store the variables of this local file, such as .env'),
     'env-rm': flag.list('Remove a stored variable'),
     'host-key': flag.list('Public key of the ssh server, as ssh-keyscan prints it (default: from ~/.ssh/known_hosts)'),
-    'password-stdin': flag.bool('Take the access token for HTTPS from stdin'),
+    'password-stdin': flag.bool('Read the access token for HTTPS from standard input'),
     submodule: flag.list('URL of a private submodule that the token or deploy key may read (replaces the list)'),
     username: flag.string('User name for the access token (default: from the URL)', { short: 'u' }),
     ...syncFlags,
@@ -95,7 +95,7 @@ export const unfollow = verb({
   name: 'unfollow',
   summary: 'Stop following the repositories of stacks',
   details:
-    'The services keep running. The token and the deploy key are deleted. A stack that has been deployed keeps its stored variables for the next "stack follow". A protected stack refuses this, and a held one allows it only to admins.',
+    'The services keep running. The token and the deploy key are deleted. A stack that has been deployed keeps its stored variables for the next "stack follow". A protected stack refuses this, and a held stack allows it only to admins.',
   usage: 'STACK [STACK...]',
   minArgs: 1,
   maxArgs: Infinity,
@@ -135,7 +135,7 @@ export const approve = verb({
   minArgs: 1,
   flags: {
     'if-plan': flag.string('Approve only the plan with this ID, as printed by "skep stack source"'),
-    yes: flag.bool('Do not prompt for confirmation', { short: 'y' }),
+    yes: flag.bool('Go ahead without asking', { short: 'y' }),
     ...syncFlags,
   },
   async run({ context, args: [stack = ''], flags }) {

@@ -29,8 +29,8 @@ export const history = verb({
   maxArgs: 2,
   flags: {
     format: flag.string(listFormatHelp),
-    'no-trunc': flag.bool('Do not truncate output'),
-    quiet: flag.bool('Only display revision numbers', { short: 'q' }),
+    'no-trunc': flag.bool('Print long values in full'),
+    quiet: flag.bool('Print revision numbers and nothing else', { short: 'q' }),
   },
   async run({ context, args: [stack = '', number], flags }) {
     checkStackName(stack)

@@ -90,9 +90,9 @@ const emptyStack: Health = { tone: 'idle', label: 'no services' }
 export const ls = verb({
   name: 'ls',
   aliases: ['list'],
-  summary: 'List stacks',
+  summary: 'Show every stack with its state',
   details:
-    'The status counts the problems and warnings that "skep doctor" describes. A stack is "healthy" only if its services have health checks, and otherwise "running". For a followed stack, it also names a build, and the services that differ from the running commit. The columns Source, Commit, Expires and Hold appear if a stack has a value for them. Outside a terminal, the table has only Docker\'s two columns unless --format names others, and forks and stacks with problems, differences or a hold are listed on standard error.',
+    'The status counts the problems and warnings that "skep doctor" describes. A stack is "healthy" only if its services have health checks, and otherwise "running". For a followed stack, it also names a build, and the services that differ from the running commit. Further columns appear if a stack has a source, a commit, an expiry or a hold. Outside a terminal, the table has only Docker\'s two columns unless --format names others, and forks and stacks with problems, differences or a hold are listed on standard error.',
   flags: { format: flag.string(listFormatHelp) },
   async run({ context, flags }) {
     const [services, stacks] = await Promise.all([

@@ -29,7 +29,7 @@ import { withConfiguredFormat } from '../../options/configured.js'
 
 const services = verb({
   name: 'services',
-  summary: 'List the services in the stack',
+  summary: "Show a stack's services with their replicas, images and ports",
   usage: 'STACK',
   minArgs: 1,
   flags: listFlags,
@@ -55,7 +55,7 @@ const services = verb({
 
 const ps = verb({
   name: 'ps',
-  summary: 'List the tasks in the stack',
+  summary: "Show where a stack's tasks run, and why earlier ones ended",
   usage: 'STACK',
   minArgs: 1,
   flags: taskFlags,
@@ -69,7 +69,7 @@ const ps = verb({
 
 const logs = verb({
   name: 'logs',
-  summary: 'Fetch the logs of the services in the stack, merged by time',
+  summary: 'Print what the services of a stack have logged, merged by time',
   usage: 'STACK',
   minArgs: 1,
   flags: logFlags,
@@ -84,12 +84,12 @@ const logs = verb({
 const rm = verb({
   name: 'rm',
   aliases: ['remove', 'down'],
-  summary: 'Remove one or more stacks',
+  summary: 'Take stacks out of the swarm, and stop their services',
   usage: 'STACK [STACK...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
-    detach: flag.bool('Do not wait for stack removal', { short: 'd', default: true }),
+    detach: flag.bool('Return before the tasks have stopped', { short: 'd', default: true }),
     purge: flag.bool('Delete the stack, its removed volumes and its snapshots for good, even if it is removed already'),
     volumes: flag.bool("Also remove the stack's volumes on all nodes (waits for the removal)"),
   },
@@ -108,7 +108,7 @@ function withStack(filters: Record<string, string[]>, stack: string): Record<str
   return { ...filters, label: [...(filters['label'] ?? []), ...ofStack(stack).label] }
 }
 
-export const stack = noun('stack', 'Manage Swarm stacks', [
+export const stack = noun('stack', 'Deploy, follow, roll back and remove applications', [
   approve,
   buildLog,
   config,

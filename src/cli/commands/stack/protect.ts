@@ -12,7 +12,7 @@ export const protect = verb({
   name: 'protect',
   summary: 'Protect stacks against removal, and against the loss of their volumes and backups',
   details:
-    'The protection holds for admins too, until "skep stack unprotect". Without STACK, lists the protected stacks.',
+    'The protection applies to admins too, until "skep stack unprotect". Without STACK, lists the protected stacks.',
   usage: '[STACK...]',
   maxArgs: Infinity,
   flags: {},

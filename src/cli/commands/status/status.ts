@@ -10,7 +10,7 @@ export const status = verb({
   summary: 'Show whether the sites answer, what runs, and copies of the data',
   details:
     'Sends a request to each HTTP route and a connection to each published port. Shows the version that runs, the problems, and the newest copy of each volume and directory on another host. Without STACK it shows all stacks, other services and Compose projects, in whichever directory you are. Exits with 1 if there is a problem, as "skep doctor" does. With STACK, only those that affect this stack count.',
-  flags: { format: flag.string('Format the output: "text" or "json"', { default: 'text' }) },
+  flags: { format: flag.string('Print as "text" or "json"', { default: 'text' }) },
   async run({ context, flags, args: [stack] }) {
     const { api, stdout, clock, signal } = context
     if (flags.format !== 'text' && flags.format !== 'json')

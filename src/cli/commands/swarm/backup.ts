@@ -16,9 +16,12 @@ import { prompt, secretFrom } from '../../prompt.js'
 import { refuseIrregular } from '../../streams/archive-file.js'
 
 export const passphraseFlags = {
-  'passphrase-file': flag.string('Read the passphrase of the backup from a file, instead of the terminal or STDIN', {
-    valueName: 'path',
-  }),
+  'passphrase-file': flag.string(
+    'Read the passphrase of the backup from a file, instead of the terminal or standard input',
+    {
+      valueName: 'path',
+    },
+  ),
 } as const
 
 export const backup = verb({

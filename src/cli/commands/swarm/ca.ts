@@ -22,22 +22,22 @@ const unchangedRoot =
 
 export const ca = verb({
   name: 'ca',
-  summary: 'Display and rotate the root CA',
+  summary: 'Print or replace the certificate that all nodes trust',
   flags: {
-    'ca-cert': flag.string('Path to the PEM-formatted root CA certificate to use for the new cluster', {
+    'ca-cert': flag.string('PEM file with the certificate of the new root CA', {
       valueName: 'pem-file',
     }),
-    'ca-key': flag.string('Path to the PEM-formatted root CA key to use for the new cluster', {
+    'ca-key': flag.string('PEM file with the private key of the new root CA', {
       valueName: 'pem-file',
     }),
     'cert-expiry': swarmSpecFlags['cert-expiry'],
-    detach: flag.bool('Exit immediately instead of waiting for the root rotation to converge', { short: 'd' }),
+    detach: flag.bool('Return at once, while the nodes get their certificates in the background', { short: 'd' }),
     'external-ca': swarmSpecFlags['external-ca'],
-    quiet: flag.bool('Suppress progress output', { short: 'q' }),
+    quiet: flag.bool('Show no progress', { short: 'q' }),
     readmit: flag.list('Let a node return whose certificate expired too long ago, or "all" such nodes', {
       valueName: 'node',
     }),
-    rotate: flag.bool('Rotate the swarm CA - if no certificate or key are provided, new ones will be generated'),
+    rotate: flag.bool('Switch to a new root CA, which is generated unless you supply one'),
   },
   async run({ context, flags, given }) {
     const { api, stdout, stderr } = context

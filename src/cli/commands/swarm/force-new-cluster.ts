@@ -17,6 +17,6 @@ export async function confirmDroppedManagers(context: Context): Promise<void> {
       `WARNING: this drops the ${managers}. If this host is only disconnected from a working majority, there will be two swarms.\n`,
     ),
   )
-  if (context.stdin.isTTY && context.stdout.isTTY && !(await askYesNo(context, 'Force a new cluster?')))
-    throw new ExitError(1, 'no new cluster was forced')
+  if (context.stdin.isTTY && context.stdout.isTTY && !(await askYesNo(context, 'Force a new swarm?')))
+    throw new ExitError(1, 'no new swarm was forced')
 }

@@ -35,32 +35,40 @@ const flagsOfNewSwarms = [
 
 const init = verb({
   name: 'init',
-  summary: 'Initialize a swarm',
+  summary: 'Start a new swarm, with one host as its first manager',
   details:
     'With an ssh address, checks that host, installs skep on it, and makes the new swarm the current context. The ssh user must be root or have sudo, whose password is asked for on a terminal. After a failure, run the same command again. With a recovery file, --from brings back all stacks with their images and data, and exits with 1 unless all of them run. It refuses while the original swarm answers, except with --force-new-cluster.',
   usage: '[ssh://[USER@]HOST[:PORT]]',
   maxArgs: 1,
   flags: {
     ...swarmSpecFlags,
-    'advertise-addr': flag.string('Advertised address (format: "<ip|interface>[:port]")'),
-    availability: flag.string('Availability of the node ("active", "pause", "drain")', { default: 'active' }),
-    'data-path-addr': flag.string('Address or interface to use for data path traffic (format: "<ip|interface>")'),
-    'data-path-port': flag.int(
-      'Port number to use for data path traffic (1024 - 49151). If no value is set or is set to 0, the default port (4789) is used.',
-      { valueName: 'uint32' },
+    'advertise-addr': flag.string(
+      'Where other nodes reach this one: an IP address or interface, with an optional :PORT',
     ),
-    'default-addr-pool': flag.list('default address pool in CIDR format', { valueName: 'ipNetSlice' }),
-    'default-addr-pool-mask-length': flag.int('default address pool subnet mask length', {
+    availability: flag.string(
+      'Whether the node takes tasks ("active"), takes no new ones ("pause") or gives all up ("drain")',
+      { default: 'active' },
+    ),
+    'data-path-addr': flag.string('IP address or interface that carries overlay networks'),
+    'data-path-port': flag.int('UDP port of overlay networks, from 1024 to 49151 (default 4789)', {
+      valueName: 'uint32',
+    }),
+    'default-addr-pool': flag.list('Range from which overlay networks get their subnets, such as 10.20.0.0/16', {
+      valueName: 'ipNetSlice',
+    }),
+    'default-addr-pool-mask-length': flag.int('Prefix length of each subnet taken from that range', {
       default: 24,
       valueName: 'uint32',
     }),
-    'force-new-cluster': flag.bool('Force create a new cluster from current state'),
+    'force-new-cluster': flag.bool(
+      "Keep this manager's state and drop all other managers, to recover from a lost quorum",
+    ),
     from: flag.string('Restore the swarm from its recovery file, or from a file of "skep swarm backup"', {
       valueName: 'file',
     }),
     ...packageFlags,
     ...passphraseFlags,
-    'listen-addr': flag.string('Listen address (format: "<ip|interface>[:port]")', {
+    'listen-addr': flag.string('Where to accept other nodes: an IP address or interface, with an optional :PORT', {
       default: '0.0.0.0:2377',
       valueName: 'node-addr',
     }),
@@ -137,15 +145,22 @@ const init = verb({
 
 const join = verb({
   name: 'join',
-  summary: 'Join a swarm as a node and/or manager',
+  summary: 'Make this host a node of an existing swarm',
   usage: 'HOST:PORT',
   minArgs: 1,
   flags: {
-    'advertise-addr': flag.string('Advertised address (format: "<ip|interface>[:port]")'),
-    availability: flag.string('Availability of the node ("active", "pause", "drain")', { default: 'active' }),
-    'data-path-addr': flag.string('Address or interface to use for data path traffic (format: "<ip|interface>")'),
-    'listen-addr': flag.string('Listen address (format: "<ip|interface>[:port]")', { default: '0.0.0.0:2377' }),
-    token: flag.string('Token for entry into the swarm'),
+    'advertise-addr': flag.string(
+      'Where other nodes reach this one: an IP address or interface, with an optional :PORT',
+    ),
+    availability: flag.string(
+      'Whether the node takes tasks ("active"), takes no new ones ("pause") or gives all up ("drain")',
+      { default: 'active' },
+    ),
+    'data-path-addr': flag.string('IP address or interface that carries overlay networks'),
+    'listen-addr': flag.string('Where to accept other nodes: an IP address or interface, with an optional :PORT', {
+      default: '0.0.0.0:2377',
+    }),
+    token: flag.string(`What "skep swarm join-token" printed; it decides the node's role`),
   },
   async run({ context: { api, stdout, stderr }, args, flags }) {
     await api.swarm.join({
@@ -163,7 +178,7 @@ const join = verb({
   },
 })
 
-export const swarm = noun('swarm', 'Manage Swarm', [
+export const swarm = noun('swarm', 'Create, recover and configure the swarm', [
   init,
   join,
   joinToken,

@@ -14,7 +14,7 @@ export const rebalance = verb({
   name: 'rebalance',
   summary: 'Spread tasks evenly across nodes, moving one at a time',
   flags: {
-    detach: flag.bool('Exit immediately instead of waiting for the moves', { short: 'd' }),
+    detach: flag.bool('Return at once, while the tasks move in the background', { short: 'd' }),
     plan: flag.bool('Only show which tasks would move'),
   },
   async run({ context, flags }) {

@@ -14,20 +14,22 @@ export const swarmSpecFlags = {
   'api-port': flag.int('TLS port on which managers serve the API to users; 0 disables it (default 0)', {
     valueName: 'port',
   }),
-  autolock: flag.bool('Enable manager autolocking (requiring an unlock key to start a stopped manager)'),
-  'cert-expiry': flag.duration('Validity period for node certificates (ns|us|ms|s|m|h) (default 2160h)'),
+  autolock: flag.bool('Lock each manager when it restarts, until it is given the unlock key'),
+  'cert-expiry': flag.duration("How long a node's certificate lasts (default 2160h)"),
   cleanup: flag.string('Remove unused images of services, and rotate task logs ("auto", "off") (default "auto")'),
   'data-path-mtu': flag.int(
     "MTU of the path between the hosts (576 - 9216), for all overlay networks and routes; 0 uses the interfaces' MTU (default 0)",
     { valueName: 'bytes' },
   ),
-  'dispatcher-heartbeat': flag.duration('Dispatcher heartbeat period (ns|us|ms|s|m|h) (default 5s)'),
-  'external-ca': flag.list('Specifications of one or more certificate signing endpoints', { valueName: 'external-ca' }),
-  'max-snapshots': flag.int('Number of additional Raft snapshots to retain', { valueName: 'uint' }),
+  'dispatcher-heartbeat': flag.duration('How often nodes tell the managers that they are alive (default 5s)'),
+  'external-ca': flag.list("Have another CA sign the nodes' certificates, as protocol=cfssl,url=URL", {
+    valueName: 'external-ca',
+  }),
+  'max-snapshots': flag.int('How many older Raft snapshots a manager keeps', { valueName: 'uint' }),
   rebalance: flag.string('Rebalance tasks when a node comes back ("auto", "off") (default "off")'),
-  'snapshot-interval': flag.int('Number of log entries between Raft snapshots (default 10000)', { valueName: 'uint' }),
+  'snapshot-interval': flag.int('Write a Raft snapshot after this many changes (default 10000)', { valueName: 'uint' }),
   'stack-history-limit': flag.int('Number of revisions to keep per stack (default 10)', { valueName: 'uint' }),
-  'task-history-limit': flag.int('Task history retention limit (default 5)'),
+  'task-history-limit': flag.int('How many tasks of each replica stay listed (default 5)'),
 } as const
 
 /** Applies the given flags to a spec. */

@@ -12,10 +12,13 @@ import { applySwarmFlags, swarmSpecFlags } from './spec-flags.js'
 
 export const joinToken = verb({
   name: 'join-token',
-  summary: 'Manage join tokens',
+  summary: 'Print or replace the token with which hosts join',
   usage: '(worker|manager)',
   minArgs: 1,
-  flags: { quiet: flag.bool('Only display token', { short: 'q' }), rotate: flag.bool('Rotate join token') },
+  flags: {
+    quiet: flag.bool('Print the value alone, without instructions', { short: 'q' }),
+    rotate: flag.bool('Make a new token, so that the old one stops working'),
+  },
   async run({ context, args: [role = ''], flags }) {
     const { api, stdout } = context
     if (role !== 'worker' && role !== 'manager') throw invalid(`unknown role ${role}: use worker or manager`)
@@ -46,8 +49,10 @@ export const joinToken = verb({
 
 export const leave = verb({
   name: 'leave',
-  summary: 'Leave the swarm',
-  flags: { force: flag.bool('Force this node to leave the swarm, ignoring warnings', { short: 'f' }) },
+  summary: 'Take this host out of its swarm',
+  flags: {
+    force: flag.bool('Leave even as a manager, which may cost the swarm its quorum or its state', { short: 'f' }),
+  },
   async run({ context: { api, stdout }, flags }) {
     await api.swarm.leave(flags.force)
     stdout.write('Node left the swarm.\n')
@@ -56,7 +61,7 @@ export const leave = verb({
 
 export const update = verb({
   name: 'update',
-  summary: 'Update the swarm',
+  summary: 'Change settings that apply to the whole swarm',
   flags: swarmSpecFlags,
   async run({ context, flags, given }) {
     const { api, stdout } = context
@@ -90,7 +95,7 @@ export const update = verb({
 
 export const unlock = verb({
   name: 'unlock',
-  summary: 'Unlock swarm',
+  summary: 'Give a locked manager its key, so that it can start',
   flags: {},
   async run({ context }) {
     const { api, stdin, stdout } = context
@@ -107,8 +112,11 @@ export const unlock = verb({
 
 export const unlockKey = verb({
   name: 'unlock-key',
-  summary: 'Manage the unlock key',
-  flags: { quiet: flag.bool('Only display token', { short: 'q' }), rotate: flag.bool('Rotate unlock key') },
+  summary: 'Print or replace the key for locked managers',
+  flags: {
+    quiet: flag.bool('Print the value alone, without instructions', { short: 'q' }),
+    rotate: flag.bool('Replace the key with a new one'),
+  },
   async run({ context: { api, stdout }, flags }) {
     if (flags.rotate) {
       const current = await api.swarm.inspect()

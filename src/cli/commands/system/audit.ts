@@ -32,7 +32,7 @@ export const audit = verb({
     'On a manager, merges the audit logs of all nodes, oldest entry first. Exits with 1 and a warning if entries are missing.',
   flags: {
     format: flag.string(listFormatHelp),
-    since: flag.string('Show entries since a timestamp (e.g. "2013-01-02T13:23:37Z") or relative (e.g. "42m")'),
+    since: flag.string('Begin at this time ("2026-05-01T08:00:00Z"), or this long ago ("30m")'),
     stack: flag.string('Show only this stack, or those that match a pattern such as "pr-*"'),
     user: flag.string('Show only this user, or "socket", "unknown" or "tls:NAME"'),
   },

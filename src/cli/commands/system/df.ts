@@ -50,11 +50,11 @@ const keptData: Listing<KeptDataUsage> = {
 
 export const df = verb({
   name: 'df',
-  summary: 'Show skep disk usage',
+  summary: 'Add up the space that images, containers, volumes and the build cache take',
   flags: {
     ...allNodesFlag,
     format: flag.string(listFormatHelp),
-    verbose: flag.bool('Show detailed information on space usage', { short: 'v' }),
+    verbose: flag.bool('List each object with its size', { short: 'v' }),
   },
   run({ context, flags }) {
     if (flags.verbose && flags.format !== undefined && !flags.format.startsWith('json'))

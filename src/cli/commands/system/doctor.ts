@@ -25,7 +25,7 @@ export const doctor = verb({
   details:
     'Checks the host of the daemon, even if the daemon is not running. On a manager, also checks every node, the tasks and updates of every service, the proxies, DNS names and certificates of HTTP routes, and whether each route and published port answers. Exits with 1 if there is a problem. Warnings do not change the exit code.',
   flags: {
-    format: flag.string('Format the output: "text" or "json"', { default: 'text' }),
+    format: flag.string('Print as "text" or "json"', { default: 'text' }),
     ports: flag.bool('List the open ports of every node instead, and exit with 1 if those of a node are unknown'),
   },
   async run({ context, flags }) {

@@ -9,13 +9,13 @@ import { followAllNodes, type NodeEvent } from './node-events.js'
 export const events = verb({
   name: 'events',
   topLevel: 'events',
-  summary: 'Get real time events from the server',
+  summary: 'Watch what happens on the host and in the swarm',
   flags: {
     ...allNodesFlag,
-    filter: flag.list('Filter output based on conditions provided', { short: 'f', valueName: 'filter' }),
+    filter: flag.list('Show only what matches KEY=VALUE', { short: 'f', valueName: 'filter' }),
     format: flag.string(inspectFormatHelp),
-    since: flag.string('Show all events created since timestamp'),
-    until: flag.string('Stream events until this timestamp'),
+    since: flag.string('Begin at this time ("2026-05-01T08:00:00Z"), or this long ago ("30m")'),
+    until: flag.string('End at this time ("2026-05-01T09:00:00Z"), or this long ago ("10m")'),
   },
   async run({ context, flags }) {
     const now = context.clock.nowMs()

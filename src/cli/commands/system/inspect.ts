@@ -22,14 +22,14 @@ const getters: Readonly<Record<string, Getter>> = {
 
 export const inspect = verb({
   name: 'inspect',
-  summary: 'Return low-level information on skep objects',
+  summary: 'Print the full details of objects of any kind',
   usage: 'NAME|ID [NAME|ID...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
     format: flag.string(inspectFormatHelp, { short: 'f' }),
-    size: flag.bool('Display total file sizes if the type is container', { short: 's' }),
-    type: flag.string('Only inspect objects of the given type'),
+    size: flag.bool('Add the disk space that each container takes', { short: 's' }),
+    type: flag.string('Look only for this kind of object, such as "container" or "service"'),
   },
   async run({ context, args, flags }) {
     if (flags.type !== undefined && !Object.hasOwn(getters, flags.type)) {

@@ -18,7 +18,7 @@ import { infoPage } from './info-page.js'
 const info = verb({
   name: 'info',
   topLevel: 'info',
-  summary: 'Display system-wide information',
+  summary: 'Describe the daemon, its host and its place in the swarm',
   flags: { format: flag.string(inspectFormatHelp, { short: 'f' }) },
   async run({ context, flags }) {
     const client = {
@@ -56,7 +56,7 @@ function chooseDaemon(context: Context): EngineApi {
 /** The other end of `ssh://` hosts: clients start it on the daemon's host. */
 const dialStdio = verb({
   name: 'dial-stdio',
-  summary: 'Proxy the stdio stream to the daemon connection. Should not be invoked manually.',
+  summary: 'Connect standard input and output to the daemon, for clients that come over ssh',
   hidden: true,
   flags: { as: flag.string('Give the client only the rights of this user') },
   async run({ context, flags }) {
@@ -71,4 +71,11 @@ const dialStdio = verb({
   },
 })
 
-export const system = noun('system', 'Manage skep', [df, doctor, events, info, prune, dialStdio])
+export const system = noun('system', 'Examine the daemon, and free disk space', [
+  df,
+  doctor,
+  events,
+  info,
+  prune,
+  dialStdio,
+])

@@ -8,12 +8,12 @@ import type { Context } from '../../context.js'
 
 export const prune = verb({
   name: 'prune',
-  summary: 'Remove unused data',
+  summary: 'Delete stopped containers, and the networks, images and build cache that nothing uses',
   flags: {
-    ...pruneFlags('label=<key>=<value>'),
+    ...pruneFlags('label=KEY=VALUE'),
     ...allNodesFlag,
-    all: flag.bool('Remove all unused images not just dangling ones', { short: 'a' }),
-    volumes: flag.bool('Prune anonymous volumes'),
+    all: flag.bool('Delete tagged images too, if nothing uses them', { short: 'a' }),
+    volumes: flag.bool('Delete unused anonymous volumes too, with their data'),
   },
   async run({ context, flags }) {
     const goes = [

@@ -9,7 +9,7 @@ import { commit, version as ownVersion } from '../../version.js'
 
 export const version = verb({
   name: 'version',
-  summary: 'Show the skep version information',
+  summary: 'Print the releases of this command and of the daemon',
   flags: { format: flag.string(inspectFormatHelp, { short: 'f' }) },
   async run({ context, flags }) {
     const client = {

@@ -88,7 +88,7 @@ const ls = verb({
   name: 'ls',
   aliases: ['list'],
   summary: 'List users',
-  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Only display names', { short: 'q' }) },
+  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Print names and nothing else', { short: 'q' }) },
   async run({ context, flags }) {
     const users = (await context.api.users.list()).sort((a, b) => naturalOrder(a.Name, b.Name))
     const rows = users.map((one) => ({ ...one, Keys: one.Keys.filter((key) => isValid(key, context)) }))
@@ -117,7 +117,7 @@ const keys = verb({
   summary: 'List the keys and pending invitations of a user',
   usage: 'NAME',
   minArgs: 1,
-  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Only display IDs', { short: 'q' }) },
+  flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Print IDs and nothing else', { short: 'q' }) },
   async run({ context, args: [name = ''], flags }) {
     const found = (await context.api.users.list()).find(({ Name }) => Name === name)
     if (!found) throw notFound(`user ${name} not found: "skep user ls" shows the users`)

@@ -7,10 +7,10 @@ import { escapeInLines } from '../../terminal-text.js'
 
 export const exportVerb = verb({
   name: 'export',
-  summary: "Export a volume's content as a tar archive",
+  summary: 'Pack the files of a volume with tar',
   usage: 'VOLUME',
   minArgs: 1,
-  flags: { output: flag.string('Write to a file, instead of STDOUT', { short: 'o' }) },
+  flags: { output: flag.string('File that receives the archive (default: standard output)', { short: 'o' }) },
   async run({ context, args: [name = ''], flags }) {
     if (flags.output === undefined) {
       if (context.stdout.isTTY) throw invalid('cowardly refusing to save to a terminal. Use the -o flag or redirect')

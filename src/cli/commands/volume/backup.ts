@@ -18,7 +18,7 @@ const accessFlags = {
   'credentials-file': flag.string('A file on this machine with RESTIC_PASSWORD=... and other credentials'),
   secret: flag.string('The secret with RESTIC_PASSWORD=... and other credentials (on a manager)'),
 }
-const quiet = flag.bool('Suppress progress output', { short: 'q' })
+const quiet = flag.bool('Show no progress', { short: 'q' })
 
 const phaseTexts: Record<BackupProgress['phase'], string> = {
   opening: 'opening the repository',
@@ -36,7 +36,7 @@ export const backup = verb({
   name: 'backup',
   summary: 'Back up a local volume with restic',
   details: [
-    'Takes a point-in-time snapshot of the volume and of the other volumes of its containers.',
+    'Saves the volume and the other volumes of its containers as they are at one moment.',
     'Creates the repository if there is none. Ctrl-C cancels the backup.',
   ].join('\n'),
   usage: 'VOLUME',
@@ -83,7 +83,7 @@ export const backups = verb({
     format: flag.string(listFormatHelp),
     from: flag.string(repositoryHelp),
     node: flag.string("The node that reads the repository (default: the volume's node)"),
-    quiet: flag.bool('Only display IDs', { short: 'q' }),
+    quiet: flag.bool('Print IDs and nothing else', { short: 'q' }),
   },
   async run({ context, args: [volume = ''], flags }) {
     const found = await context.api.volumes.backups.list(volume, await readAccess(flags.from, flags))

@@ -4,20 +4,24 @@ import type { ClusterVolumeSpec, Topology } from '#model/engine-api/volume.js'
 import { pairsOf } from '../../options/key-value.js'
 
 export const availabilities = ['active', 'pause', 'drain'] as const
-export const availabilityHelp = `Cluster Volume availability ("active", "pause", "drain")`
+export const availabilityHelp = 'Whether tasks may use the CSI volume ("active", "pause", "drain")'
 
 /** Any of these creates a cluster volume. */
 export const clusterFlags = {
   availability: flag.string(availabilityHelp, { default: 'active' }),
-  group: flag.string('Cluster Volume group (cluster volumes)'),
-  'limit-bytes': flag.bytes('Largest size of the Cluster Volume in bytes'),
-  'required-bytes': flag.bytes('Smallest size of the Cluster Volume in bytes'),
-  scope: flag.string(`Cluster Volume access scope ("single", "multi")`, { default: 'single' }),
-  secret: flag.list('Cluster Volume secrets', { valueName: 'map' }),
-  sharing: flag.string(`Cluster Volume access sharing ("none", "readonly", "onewriter", "all")`, { default: 'none' }),
-  'topology-preferred': flag.list('A topology that the Cluster Volume would be preferred in'),
-  'topology-required': flag.list('A topology that the Cluster Volume must be accessible from'),
-  type: flag.string(`Cluster Volume access type ("mount", "block")`, { default: 'block' }),
+  group: flag.string('Group of interchangeable CSI volumes that it belongs to'),
+  'limit-bytes': flag.bytes('Most space that the CSI volume may have'),
+  'required-bytes': flag.bytes('Least space that the CSI volume must have'),
+  scope: flag.string('Whether one node at a time can use the CSI volume, or several ("single", "multi")', {
+    default: 'single',
+  }),
+  secret: flag.list('Hand a secret of the swarm to the CSI driver, as KEY=SECRET', { valueName: 'map' }),
+  sharing: flag.string('How tasks may share the CSI volume ("none", "readonly", "onewriter", "all")', {
+    default: 'none',
+  }),
+  'topology-preferred': flag.list('Where the CSI volume should be if possible, such as zone=a'),
+  'topology-required': flag.list('Where the CSI volume has to be reachable, such as zone=a'),
+  type: flag.string('Whether the CSI volume is a file system or a device ("mount", "block")', { default: 'block' }),
 }
 
 /** Throws `invalid` unless the value is one of the words. */

@@ -29,7 +29,7 @@ export const confirm = verb({
   usage: 'VOLUME',
   minArgs: 1,
   maxArgs: 1,
-  flags: { force: flag.bool('Do not prompt for confirmation', { short: 'f' }) },
+  flags: { force: flag.bool('Go ahead without asking', { short: 'f' }) },
   async run({ context, args: [volume = ''], flags }) {
     const say = (line: string): void => void context.stdout.write(escapeInLines(`${line}\n`))
     const place = parseDirectoryPlace(volume)

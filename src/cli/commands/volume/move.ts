@@ -38,7 +38,7 @@ export const move = verb({
     cancel: flag.bool('Cancel the move and leave the volume where it was'),
     detach: flag.bool("Print the move's ID and exit instead of waiting", { short: 'd' }),
     from: flag.string('The node to move it from, if several have a volume of that name'),
-    quiet: flag.bool('Suppress progress output', { short: 'q' }),
+    quiet: flag.bool('Show no progress', { short: 'q' }),
   },
   async run({ context, args: [volume = '', node], flags }) {
     if (flags.cancel) {

@@ -26,14 +26,14 @@ import { withConfiguredFormat } from '../../options/configured.js'
 
 const create = verb({
   name: 'create',
-  summary: 'Create a volume',
+  summary: 'Set up a place for data that outlives containers',
   usage: '[VOLUME]',
   maxArgs: 1,
   flags: {
-    driver: flag.string('Specify volume driver name', { short: 'd', default: 'local' }),
-    label: flag.list('Set metadata for a volume'),
-    name: flag.string('Specify volume name', { hidden: true }),
-    opt: flag.list('Set driver specific options', { short: 'o', valueName: 'map' }),
+    driver: flag.string('What stores the data: "local", a plugin or a CSI driver', { short: 'd', default: 'local' }),
+    label: flag.list('Put the label KEY=VALUE on the volume'),
+    name: flag.string('What to call the volume', { hidden: true }),
+    opt: flag.list('Setting for the driver, as KEY=VALUE', { short: 'o', valueName: 'map' }),
     ...settingFlags('volume'),
     ...clusterFlags,
   },
@@ -54,7 +54,7 @@ const create = verb({
 
 const update = verb({
   name: 'update',
-  summary: "Update a cluster volume, or a local volume's standby copy",
+  summary: "Update a CSI volume, or a local volume's standby copy",
   usage: 'VOLUME',
   minArgs: 1,
   maxArgs: 1,
@@ -63,7 +63,7 @@ const update = verb({
     const labels = withSettingFlags('volume', {}, flags, given)
     if (Object.keys(labels).length > 0) {
       if (given.has('availability'))
-        throw invalid('conflicting options: --availability is for cluster volumes, --copies for local ones')
+        throw invalid('conflicting options: --availability is for CSI volumes, --copies for local ones')
       return updateCopies(context, name, labels)
     }
     const { ClusterVolume: cluster } = await context.api.volumes.inspect(name)
@@ -78,7 +78,7 @@ const update = verb({
 
 const inspect = verb({
   name: 'inspect',
-  summary: 'Display detailed information on one or more volumes',
+  summary: 'Print the full details of volumes',
   usage: 'VOLUME [VOLUME...]',
   minArgs: 1,
   maxArgs: Infinity,
@@ -140,12 +140,12 @@ const clusterListing: Listing<Volume> = {
 const ls = verb({
   name: 'ls',
   aliases: ['list'],
-  summary: 'List volumes',
+  summary: 'Show volumes with their drivers',
   flags: {
     ...listFlags,
     ...allNodesFlag,
-    cluster: flag.bool('Display only cluster volumes, and use cluster volume list formatting'),
-    quiet: flag.bool('Only display volume names', { short: 'q' }),
+    cluster: flag.bool('Show only CSI volumes, with their group, availability and status'),
+    quiet: flag.bool('Print names and nothing else', { short: 'q' }),
   },
   run({ context, flags }) {
     const filters = filterValues(flags.filter)
@@ -171,12 +171,15 @@ const ls = verb({
 const rm = verb({
   name: 'rm',
   aliases: ['remove'],
-  summary: 'Remove one or more volumes. You cannot remove a volume that is in use by a container.',
+  summary: 'Remove volumes that no container uses',
   usage: 'VOLUME [VOLUME...]',
   minArgs: 1,
   maxArgs: Infinity,
   flags: {
-    force: flag.bool('Force the removal of one or more volumes', { short: 'f' }),
+    force: flag.bool(
+      'Ignore missing volumes, and go on if no manager can say whether the stack is protected. A CSI volume is only forgotten',
+      { short: 'f' },
+    ),
     purge: flag.bool("Delete a stack's volume for good, with its snapshots, even if it is removed already"),
   },
   run: ({ context, args, flags }) =>
@@ -188,10 +191,10 @@ const rm = verb({
 
 const prune = verb({
   name: 'prune',
-  summary: 'Remove unused local volumes',
+  summary: 'Remove the anonymous volumes on this host that nothing uses',
   flags: {
-    ...pruneFlags('label=<label>'),
-    all: flag.bool('Remove all unused volumes, not just anonymous ones', { short: 'a' }),
+    ...pruneFlags('label=KEY=VALUE'),
+    all: flag.bool('Include named volumes', { short: 'a' }),
     purge: flag.bool("Delete stacks' volumes for good, with their snapshots, and also all that are removed already"),
   },
   async run({ context, flags }) {
@@ -217,7 +220,7 @@ const prune = verb({
   },
 })
 
-export const volume = noun('volume', 'Manage volumes', [
+export const volume = noun('volume', 'Create, move, back up and restore volumes', [
   backup,
   backups,
   confirm,

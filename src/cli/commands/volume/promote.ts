@@ -22,7 +22,7 @@ export const promote = verb({
   maxArgs: 1,
   flags: {
     detach: flag.bool('Exit once the failover has begun, instead of waiting for the tasks', { short: 'd' }),
-    force: flag.bool('Do not prompt for confirmation', { short: 'f' }),
+    force: flag.bool('Go ahead without asking', { short: 'f' }),
     from: flag.string('The node that is down, if several had a volume of that name'),
     plan: flag.bool('Only show what would be lost'),
   },

@@ -9,7 +9,7 @@ import type { Context } from '../../context.js'
 export async function updateCopies(context: Context, name: string, changed: Record<string, string>): Promise<void> {
   await checkNotSetByService(context, name)
   const { api, volume } = await locateVolume(context, name)
-  if (volume.ClusterVolume) throw invalid(`${name} is a cluster volume: only local volumes can have a standby copy`)
+  if (volume.ClusterVolume) throw invalid(`${name} is a CSI volume: only local volumes can have a standby copy`)
   const labels = { ...copyLabelsOf(volume.Labels), ...changed }
   parseCopyLabels(name, labels)
   await api.volumes.create({ Name: name, Driver: volume.Driver ?? 'local', Labels: labels })

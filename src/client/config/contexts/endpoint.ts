@@ -29,24 +29,23 @@ export const endpointVariables = [
 
 /** Flags that stand before the command. */
 export const globalFlags = {
-  config: flag.string('Location of client config files (default "~/.skep")'),
-  context: flag.string(
-    'Name of the context to use to connect to the daemon (overrides DOCKER_HOST env var and default context set with "skep context use")',
-    { short: 'c' },
-  ),
-  debug: flag.bool('Enable debug mode', { short: 'D' }),
-  host: flag.list('Daemon socket to connect to', { short: 'H' }),
-  'log-level': flag.string('Set the logging level ("debug", "info", "warn", "error", "fatal")', {
+  config: flag.string('Directory with your contexts, logins and settings (default "~/.skep")'),
+  context: flag.string('Send this command to that context, whatever DOCKER_HOST and "skep context use" say', {
+    short: 'c',
+  }),
+  debug: flag.bool('Print the stack trace of an error', { short: 'D' }),
+  host: flag.list('Address of the daemon, with unix://, tcp:// or ssh://', { short: 'H' }),
+  'log-level': flag.string('No effect; accepted for compatibility', {
     short: 'l',
     default: 'info',
   }),
   node: flag.string('Run the command on this swarm node, through a manager'),
-  tls: flag.bool('Use TLS; implied by --tlsverify'),
-  tlscacert: flag.string('Trust certs signed only by this CA (default "~/.skep/ca.pem")'),
-  tlscert: flag.string('Path to TLS certificate file (default "~/.skep/cert.pem")'),
-  tlskey: flag.string('Path to TLS key file (default "~/.skep/key.pem")'),
-  tlsverify: flag.bool('Use TLS and verify the remote'),
-  version: flag.bool('Print version information and quit', { short: 'v' }),
+  tls: flag.bool('Encrypt TCP connections; --tlsverify also checks who is at the other end'),
+  tlscacert: flag.string(`CA that must have signed the daemon's certificate (default "~/.skep/ca.pem")`),
+  tlscert: flag.string('Certificate that you present to the daemon (default "~/.skep/cert.pem")'),
+  tlskey: flag.string('Private key for --tlscert (default "~/.skep/key.pem")'),
+  tlsverify: flag.bool("Encrypt TCP connections, and check the other side's certificate"),
+  version: flag.bool('Show which release this is', { short: 'v' }),
 } as const
 
 export type GlobalFlagValues = FlagValues<typeof globalFlags>

@@ -23,7 +23,7 @@ export function parseKey(given: string): PortableKey {
     throw invalid(`${keyVariable} is empty: check that this job gets the secret with the key, or unset the variable`)
   if (word.startsWith('SKEPINV-'))
     throw invalid(
-      `${keyVariable} holds an invitation: run "skep context join CONTEXT INVITATION", and set it to what "skep context export CONTEXT --key" prints`,
+      `${keyVariable} contains an invitation: run "skep context join CONTEXT INVITATION", and set it to what "skep context export CONTEXT --key" prints`,
     )
   try {
     const json = Buffer.from(word.slice(prefix.length), 'base64url').toString()
@@ -34,5 +34,7 @@ export function parseKey(given: string): PortableKey {
   } catch {
     // The parser's message would quote a part of the key.
   }
-  throw invalid(`${keyVariable} holds no key: set it to the whole line that "skep context export CONTEXT --key" prints`)
+  throw invalid(
+    `${keyVariable} contains no key: set it to the whole line that "skep context export CONTEXT --key" prints`,
+  )
 }

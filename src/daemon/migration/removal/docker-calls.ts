@@ -40,7 +40,7 @@ export async function findDockerCalls(files: JobFiles): Promise<NonNullable<Remo
 
 function limitSentences(all: readonly string[]): string[] {
   const more = all.length - sentencesMax
-  return [...all.slice(0, sentencesMax).map(plainLine), ...(more > 0 ? [`The same holds for ${more} more.`] : [])]
+  return [...all.slice(0, sentencesMax).map(plainLine), ...(more > 0 ? [`The same applies to ${more} more.`] : [])]
 }
 
 /** Returns the first call, such as `docker in /opt/dump.sh:3`. Without `script`, the lines are the job's own. */

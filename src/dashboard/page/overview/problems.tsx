@@ -2,6 +2,8 @@ import { asSentence } from '#base/sentence.js'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import type { DoctorReport } from '#model/monitoring/doctor-report.js'
+import { problemKindOf } from '#model/monitoring/problem-codes.js'
+import { familyByCheck } from '#model/monitoring/problem-families.js'
 import type { StatusReport } from '#model/monitoring/status-report.js'
 import { Dot } from '../components/status.js'
 import { Since } from '../components/time.js'
@@ -74,8 +76,9 @@ export function ProblemRow(problem: Problem): VNode {
             {sentence}
           </a>
         )}
-        {(since || hasLogs) && (
+        {(Code || since || hasLogs) && (
           <div class="problem-remedy row">
+            {Code && <span title={Code}>{familyByCheck[problemKindOf(Code).check]}</span>}
             {since && <Since at={since} />}
             {hasLogs && <a href={paths.logs({ service: Subject.Name })}>Open the logs</a>}
           </div>

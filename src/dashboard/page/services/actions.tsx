@@ -21,7 +21,7 @@ export type ActionKind = ServiceAction['kind']
 function labelOf(kind: ActionKind, service: SwarmService): string {
   const restart = isJob(service) ? 'Run again' : 'Restart'
   const rollback = service.Skep?.PreviousIsNewer ? 'Undo the rollback' : 'Roll back'
-  return { scale: 'Scale', restart, image: 'Update image', rollback, promote: 'Promote', run: 'Run now' }[kind]
+  return { scale: 'Scale', restart, image: 'Update image', rollback, promote: 'Promote canary', run: 'Run now' }[kind]
 }
 
 interface ActionButtonsProps {

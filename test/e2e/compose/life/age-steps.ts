@@ -9,12 +9,13 @@ import { dayMs } from '../../../lab/wall-clock.js'
 import { followAdvice } from '../../../support/advice.js'
 import { eventually } from '../../../support/eventually.js'
 import type { Life } from './life.js'
+import { awaitReturnAfter } from './outage.js'
 import type { Servers } from './servers.js'
 
 export const ageSteps = {
   'thirteen-months': runThirteenMonths,
-  'off-60-days': (life) => switchOff(life, 60, () => allWell(life.servers.first, 90_000)),
-  'off-400-days': (life) => switchOff(life, 400, () => readmitWorker(life.servers)),
+  'off-60-days': awaitReturnAfter((life) => switchOff(life, 60, () => allWell(life.servers.first, 90_000))),
+  'off-400-days': awaitReturnAfter((life) => switchOff(life, 400, () => readmitWorker(life.servers))),
 } satisfies Record<string, (life: Life) => Promise<void>>
 
 /** A route's certificate is renewed 30 days before its end, so it outlasts each jump. */

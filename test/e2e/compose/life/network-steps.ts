@@ -9,13 +9,14 @@ import { scanTcp } from '../../../lab/port-scan.js'
 import { vpnSubnet } from '../../../lab/vpn.js'
 import { eventually } from '../../../support/eventually.js'
 import type { Life } from './life.js'
+import { awaitReturnAfter } from './outage.js'
 import { checkRouteState } from './status-judge.js'
 
 export const networkSteps = {
   'private-ports': publishPrivately,
   maintenance: showMaintenancePage,
   'large-files': transferLargeFiles,
-  'vpn-outage': interruptVpn,
+  'vpn-outage': awaitReturnAfter(interruptVpn),
 } satisfies Record<string, (life: Life) => Promise<void>>
 
 /** One more stack, which stays for the later steps. Its ports admit the client outside, only the VPN, and one address. */

@@ -130,6 +130,7 @@ export class Shop extends Application {
   private editComposeFile(original: string, { usesPreStart, hasReports, databaseImage }: Version): string {
     const file = parseDocument(original)
     const set = (path: string, value: unknown): void => file.setIn(['services', ...path.split('.')], value)
+    set('web.ports', ['8000:8000'])
     set('db.ports', ['127.0.0.1:5432:5432'])
     if (databaseImage) set('db.image', databaseImage)
     if (this.batchSize > 0) set('worker.environment', { BATCH_SIZE: this.batchSize })

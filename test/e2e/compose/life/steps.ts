@@ -12,6 +12,7 @@ import type { Application } from './application.js'
 import { assertExit, assertWentBack, checkVersions } from './judge.js'
 import type { Life } from './life.js'
 import { networkSteps } from './network-steps.js'
+import { awaitReturnAfter } from './outage.js'
 import { assertEffects, catchUp, shopSteps } from './shop-steps.js'
 import { loseEverything } from './total-loss.js'
 import type { FailedRequest } from './traffic.js'
@@ -26,8 +27,8 @@ export const applicationSteps = {
   'blog-bound-file': changeBoundFile,
   'no-change': deployUnchanged,
   'second-host': (life) => life.servers.addSecondHost(),
-  drain,
-  'power-cut': cutPower,
+  drain: awaitReturnAfter(drain),
+  'power-cut': awaitReturnAfter(cutPower),
 } satisfies Record<string, (life: Life) => Promise<void>>
 
 export const steps = { ...applicationSteps, ...networkSteps, ...ageSteps, ...undoSteps, 'total-loss': loseEverything }

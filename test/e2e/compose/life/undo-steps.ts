@@ -121,7 +121,7 @@ async function undoRemoval(life: Life): Promise<void> {
 async function tryOnFork(life: Life): Promise<void> {
   const { servers, shop, shops, ways } = life
   const trial = new Shop(servers, 'trial')
-  const openings = ['--http', 'trial.localhost=8000', '--env', 'ALLOWED_HOSTS=trial.localhost']
+  const openings = ['--http', 'trial.localhost=8000', '--env', 'DOMAIN=trial.localhost']
   const fork = await servers.laptop.trySkep('stack', 'fork', shop.name, trial.name, ...openings)
   assertExit(fork, 0)
   trial.openBrowser()

@@ -70,7 +70,7 @@ export class Ways implements Disposable {
     await this.push()
     await servers.laptop.skep('stack', 'grant', 'pushed', '--build', 'shop-app', '--route', 'pushed.localhost')
     await servers.laptop.skep('stack', 'grant', 'staging', '--build', 'shop-app')
-    const variables = ['--env-file', join(directory, '.env'), '--env', 'ALLOWED_HOSTS=pushed.localhost']
+    const variables = ['--env-file', join(directory, '.env'), '--env', 'DOMAIN=pushed.localhost']
     return Promise.all([
       this.shop.deploy(),
       this.follow('pushed', '--compose-file', 'compose.yml,compose.pushed.yml', ...variables),

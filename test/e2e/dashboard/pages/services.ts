@@ -109,7 +109,7 @@ export function testServices(shared: SharedSwarm): void {
     await manager.skep('service', 'update', '-d', '--env-add', 'TOKEN=hunter3', 'web')
     await page.goto('/services/web')
     await section('Update').getByRole('row', { name: 'Variable TOKEN (hidden) (hidden)' }).waitFor()
-    await confirm(await openDialog('Promote'), /replaces 1 more task/, 'promote web')
+    await confirm(await openDialog('Promote canary'), /replaces 1 more task/, 'promote web')
     await section('Last update').getByText('completed').waitFor()
     assert.ok(messages.some((message) => message.includes('TOKEN')))
     assert.ok(!messages.some((message) => message.includes('hunter')))

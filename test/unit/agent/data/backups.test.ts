@@ -36,6 +36,11 @@ describe('the repository of backups', () => {
       assert.throws(() => parseRepository(text), /^(?!.*hunter2).*invalid repository/, text)
   })
 
+  it("says how to write a bucket's address that was copied from its provider", () => {
+    for (const text of ['s3://backups', 'https://s3.example.com/backups', 's3:https://backups.s3.example.com/'])
+      assert.throws(() => parseRepository(text), /endpoint and then the bucket/, text)
+  })
+
   it('is on a disk that is not mounted if fstab says so', () => {
     const fstab = '# /dev/a /srv ext4\n/dev/b / ext4 rw\nproc /proc proc rw\nnas:/x /no\\040disk/ nfs rw\n'
     const found = ['/no disk/backups', '/no disks', '/srv/a', '/proc/a'].map((path) => findUnmountedDisk(fstab, path))

@@ -279,6 +279,21 @@ withPrograms(describe, 'haproxy')('traffic through the proxy', () => {
     agent.destroy()
   })
 
+  it('runs each POST once at a task that promises to keep a connection, and closes it at once', async () => {
+    const runs: string[] = []
+    const task = await proxy.startTask('one', (request, response) => {
+      runs.push(request.url ?? '')
+      response.setHeader('connection', 'keep-alive').setHeader('keep-alive', 'timeout=5')
+      request.resume().on('end', () => response.end(() => request.socket.destroy()))
+    })
+    await proxy.serve(route, [task])
+    const agent = new Agent({ keepAlive: true, maxSockets: 8 })
+    proxy.scope.defer(() => agent.destroy())
+    const paths = Array.from({ length: 200 }, (_, index) => `/${index}`)
+    const statuses = await Promise.all(paths.map((path) => proxy.status(`a.test${path}`, { ...post, agent })))
+    assert.deepEqual([[...new Set(statuses)], runs.sort()], [[200], paths.sort()])
+  })
+
   it("serves a connection from before a reload by today's tasks", async () => {
     const [one, two] = [await proxy.startTask('one'), await proxy.startTask('two')]
     const stripping = 'a.test/api=PORT strip-prefix'

@@ -70,7 +70,7 @@ describe('the room on the disks of containers', () => {
   it('is one problem for a disk, in bytes or inodes, and costs one question at rest', async () => {
     assert.deepEqual(await listFaults(), [])
     space = { ...roomy, bavail: 0 }
-    assert.deepEqual(await listFaults(), ['problem: /mnt/extra has 0.0 GB free (0%). It holds data of db, queue.'])
+    assert.deepEqual(await listFaults(), ['problem: /mnt/extra has 0.0 GB free (0%). It contains data of db, queue.'])
     space = { ...roomy, ffree: 3 }
     assert.match(String(await listFaults()), /^problem: \/mnt\/extra has room for only 3 more files/)
     assert.deepEqual(calls, ['find /mnt/extra/db', 'find /mnt/extra/queue', 'read', 'read', 'read'])
@@ -100,7 +100,7 @@ describe('the room on the disks of containers', () => {
     assert.deepEqual(await listFailed(), [])
     space = { ...roomy, isReadOnly: true }
     containers = [task('db', { startedMs: 2 }, '/mnt/extra/db')]
-    assert.deepEqual(await listFailed(), ['/mnt/extra is read-only. It holds data of db.'])
+    assert.deepEqual(await listFailed(), ['/mnt/extra is read-only. It contains data of db.'])
     space = roomy
     assert.deepEqual(await listFailed(), [])
     const failed = {

@@ -142,7 +142,7 @@ describe('one member with volumes of its own', () => {
     assert.doesNotMatch(waitOf(), /fresh/)
     assert.equal(describeRemedy(parseTaskError(waitOf())), `Bring ${second.nodeId} back.`)
     await assert.rejects(giveUp('data-2'), /is down: choose another node for the empty volume with --node/)
-    await assert.rejects(giveUp('data-9'), /no service is tied to a volume data-9/)
+    await assert.rejects(giveUp('data-9'), /no service with data in a volume named data-9/)
 
     await giveUp('data-2', first.nodeId)
     assert.deepEqual(

@@ -203,7 +203,7 @@ describe("a task's data", () => {
       await put(specOf('db', [bind], { on: 'n2' }))
       for (const [place, refusal] of [
         ['/srv/db', /with its node/],
-        ['n2:/db', /no service is tied to a directory \/db/],
+        ['n2:/db', /no service with data in the directory \/db/],
         ['n9:/srv/db', /n9/],
       ] as const)
         assert.match((await confirm(place)).stderr, refusal)

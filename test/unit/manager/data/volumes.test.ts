@@ -29,7 +29,7 @@ const volumeSpec = (name: string, over: Partial<VolumeSpec> = {}): VolumeSpec =>
   ...over,
 })
 
-describe('cluster volumes', () => {
+describe('CSI volumes', () => {
   let manager: TestManager
   let loop: StoreLoop
   let control: VolumeControl
@@ -186,14 +186,14 @@ describe('cluster volumes', () => {
     await create('data')
     await run('db', 'data', false, 2)
     assert.equal(manager.running('db').length, 1)
-    assert.match(reasons('db').join(), /cluster volume data is in use (by another task|on node n\d)/)
+    assert.match(reasons('db').join(), /CSI volume data is in use (by another task|on node n\d)/)
     await create('shared', { accessMode: { ...access, scope: 'multi', sharing: 'onewriter' } })
     await run('writer', 'shared', false, 2)
     await run('reader', 'shared', true, 3)
     assert.deepEqual([manager.running('writer').length, manager.running('reader').length], [1, 3])
-    assert.match(reasons('writer').join(), /cluster volume shared has a writer already/)
+    assert.match(reasons('writer').join(), /CSI volume shared has a writer already/)
     await run('lost', 'nowhere')
-    assert.equal(reasons('lost').join(), 'no suitable node (cluster volume nowhere not found)')
+    assert.equal(reasons('lost').join(), 'no suitable node (CSI volume nowhere not found)')
   })
 
   describe('with scope multi', () => {
@@ -259,7 +259,7 @@ describe('cluster volumes', () => {
         [1, 2],
         [1, 1],
       ])
-      assert.deepEqual(reasons('reader-n2'), ['cluster volume data is attached again, because its writer moves'])
+      assert.deepEqual(reasons('reader-n2'), ['CSI volume data is attached again, because its writer moves'])
     })
 
     it('get no second writer while the node of the first is down', async () => {
@@ -295,7 +295,7 @@ describe('cluster volumes', () => {
         .sort(),
       ['n2', 'n3'],
     )
-    assert.match(reasons('db').join(), /cluster volume r\d cannot be reached from/)
+    assert.match(reasons('db').join(), /CSI volume r\d cannot be reached from/)
   })
 
   it('do not keep an update from starting new tasks first', async () => {
@@ -378,7 +378,7 @@ describe('cluster volumes', () => {
     assert.equal(manager.running('db').length, 0)
     const ended = manager.tasks('db').find(({ status }) => status.state === TaskState.rejected)
     assert.equal(ended?.status.err, 'attached to volume which is being drained')
-    assert.match(reasons('db').join(), /cluster volume data is drained/)
+    assert.match(reasons('db').join(), /CSI volume data is drained/)
     assert.deepEqual(states('data'), [])
     await change('active')
     assert.equal(manager.running('db').length, 1)
@@ -388,7 +388,7 @@ describe('cluster volumes', () => {
     const refused = (over: Partial<VolumeSpec>, why: RegExp) =>
       assert.rejects(control.create(volumeSpec('data', over)), why)
     await refused({ name: '' }, /name must be provided/)
-    await refused({ name: 'group:x' }, /is not a name for a cluster volume/)
+    await refused({ name: 'group:x' }, /is not a name for a CSI volume/)
     await refused({ driver: { name: 'local', options: {} } }, /driver must be specified/)
     await refused({ requiredBytes: 2, limitBytes: 1 }, /2 bytes or more, and at most 1/)
     await refused(

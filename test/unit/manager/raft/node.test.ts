@@ -122,7 +122,7 @@ describe('a Raft member', () => {
     await assert.rejects(follower.node.propose(bytes('no')), (thrown) => {
       // Certainly not applied, so the caller may retry with the leader.
       assert.ok(thrown instanceof NotAppliedError)
-      assert.match(thrown.message, new RegExp(`does not lead the cluster: ask ${leader.address}`))
+      assert.match(thrown.message, new RegExp(`does not lead the swarm: ask ${leader.address}`))
       return true
     })
 
@@ -232,7 +232,7 @@ describe('a Raft member', () => {
       () => leader.node.members().some((m) => !m.reachable) || !leader.node.isLeader,
     )
     await eventually('the leader steps down', () => !leader.node.isLeader)
-    await assert.rejects(leader.node.propose(bytes('no')), /the cluster has no leader/)
+    await assert.rejects(leader.node.propose(bytes('no')), /the swarm has no leader/)
   })
 
   it('stops if its log was truncated, and can join again as a new member', async () => {
@@ -311,7 +311,7 @@ describe('a Raft member', () => {
     await leader.node.transferLeadership(target.node.raftId)
     await eventually('the chosen one leads', () => target.node.isLeader)
     await target.node.propose(bytes('mine'))
-    await assert.rejects(leader.node.transferLeadership(), /does not lead the cluster/)
+    await assert.rejects(leader.node.transferLeadership(), /does not lead the swarm/)
   })
 
   it('gives up the transfer of its leadership when it stops', async () => {

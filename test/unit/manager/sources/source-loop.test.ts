@@ -302,7 +302,7 @@ describe('the loop that follows git repositories', () => {
     shop.push('c4', 'web:4')
     await shop.sync({ approvedPlan: planId })
     assert.deepEqual([shop.commits(), shop.faults()], [['c1', 'c2'], ['commit-waits shop']])
-    await refused('conflict', 'not the approved one', shop.sync({ approvedPlan: planId }))
+    await refused('conflict', 'now waits with another plan', shop.sync({ approvedPlan: planId }))
     await shop.sync({ approvedPlan: (await shop.source()).planId })
     assert.deepEqual([shop.commits(), shop.faults()], [['c1', 'c2', 'c4'], []])
   })

@@ -244,7 +244,7 @@ describe('automatic scaling', () => {
     )
     assert.match(
       (await swarm.pass(20, 0.3)).join(),
-      /^\ds stays at 2: .*, but its update is held or paused, and no earlier version can start$/,
+      /^\ds stays at 2: .*, but its update is waiting or paused, and no earlier version can start$/,
     )
   })
 

@@ -376,7 +376,7 @@ describe('a job with a schedule', () => {
     swarm.expect(
       '00:01:00 run 1 started on schedule, for 00:01:00',
       '00:01:00 run 1 stopped: the swarm was restored from a backup',
-      '00:02:30 missed the runs from 00:02:00 on: the swarm held its schedules',
+      '00:02:30 missed the runs from 00:02:00 on: the swarm had paused its schedules',
       '00:03:00 run 2 started on schedule, for 00:03:00',
     )
   })

@@ -227,7 +227,7 @@ describe('an external CA', () => {
     await failed(
       'n8',
       sign({ rootPem: stranger.certPem, rootKeyPem: stranger.keyPem }),
-      /not signed by the cluster's root CA/,
+      /not signed by the swarm's root CA/,
     )
   })
 

@@ -1,0 +1,3 @@
+import { describeGuide } from './describe-guide.js'
+
+describeGuide('docs/guides/move-hosts.md', { hosts: 3, joined: 2 })

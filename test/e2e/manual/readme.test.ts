@@ -1,0 +1,3 @@
+import { describeShopPage } from './describe-shop-page.js'
+
+describeShopPage('README.md')

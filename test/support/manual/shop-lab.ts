@@ -1,0 +1,101 @@
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { joinWords } from '#base/words.js'
+import { powerCut } from '../../lab/faults.js'
+import type { LabHost } from '../../lab/lab-host.js'
+import { repositoryRoot } from '../../lab/lab-paths.js'
+import { backupToolsFolder, createCheapRepository, s3Credentials, s3ServerArguments } from '../data/backup-tools.js'
+import { eventually } from '../eventually.js'
+import { LabClient } from '../http/lab-client.js'
+import { NameServer } from '../networks/name-server.js'
+import { Pebble } from '../http/pebble.js'
+import { shopImages } from '../images/application-images.js'
+import { mirrorFlags, startMirror } from '../images/public-images.js'
+import { uploadImage } from '../registries/upload-image.js'
+import type { PageLab } from './page-lab.js'
+
+const domain = 'shop.example.com'
+
+/** What the reader of the README and the tutorial has: a clone, servers, a domain, a certificate authority and a bucket. */
+export class ShopLab implements AsyncDisposable {
+  readonly clone: string
+  private readonly home: string
+  private readonly s3Address: string
+  private readonly names = new NameServer((name) => (name === domain ? [this.server.ipv4] : []))
+  /** The host at which the domain points. */
+  private server: LabHost
+  private pebble: Pebble | undefined
+  private ssh: Disposable | undefined
+
+  constructor(private readonly pages: PageLab) {
+    this.clone = join(pages.root, 'home/skep')
+    this.home = join(pages.lab.outside.folder, 'home')
+    this.s3Address = `${pages.lab.outside.ipv4}:9000`
+    this.server = pages.lab.host(1)
+  }
+
+  async start(sshd: string): Promise<void> {
+    const { pages, names } = this
+    const { lab } = pages
+    cpSync(join(repositoryRoot, 'examples/shop'), join(this.clone, 'examples/shop'), { recursive: true })
+    await names.serveDaemons(lab.hosts)
+    this.pebble = await Pebble.start({ host: lab.outside, nameServer: await names.serveHost(lab.outside) })
+    mkdirSync(this.home, { recursive: true })
+    // curl shows no progress on a reader's terminal, and trusts the authority there.
+    writeFileSync(join(this.home, '.curlrc'), `silent\nshow-error\ncacert = ${await this.pebble.saveIssuingRoot()}\n`)
+    await Promise.all([
+      this.serveImages(),
+      this.serveBucket(),
+      ...lab.hosts.map((host) => host.startDaemon(mirrorFlags(lab))),
+    ])
+    this.ssh = await pages.serveSsh(sshd)
+    this.pointDomainAt(this.server)
+    const acmeFlags = joinWords(this.pebble.swarmFlags)
+    pages.adaptCommand = (command) => this.adaptCommand(command, acmeFlags)
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.ssh?.[Symbol.dispose]()
+    this.names[Symbol.dispose]()
+    await this.pebble?.[Symbol.asyncDispose]()
+  }
+
+  private async adaptCommand(command: string, acmeFlags: string): Promise<string> {
+    const { lab } = this.pages
+    // The lab's laptop has skep, and no npm registry. test/unit/git-install.test.ts covers this step.
+    if (command.startsWith('npm link')) return 'true'
+    if (command.startsWith('nano .env ~/s3.env')) {
+      writeFileSync(join(this.home, 's3.env'), s3Credentials)
+      return `sed -i 's/^DOMAIN=.*/DOMAIN=${domain}/' .env`
+    }
+    if (command.startsWith('skep swarm init --from')) {
+      await powerCut(lab, this.server)
+      this.pointDomainAt(lab.host(2))
+    }
+    return command
+      .replace('swarm init ssh:', `swarm init ${acmeFlags} ssh:`)
+      .replace('https://s3.example.com', `http://${this.s3Address}`)
+  }
+
+  private pointDomainAt(host: LabHost): void {
+    this.server = host
+    this.pages.setLaptopNames(`${host.ipv4} ${domain}`)
+  }
+
+  private async serveImages(): Promise<void> {
+    const { lab } = this.pages
+    using mirror = new LabClient(lab.outside, `http://${await startMirror(lab)}`, {
+      address: lab.outside.publicAddress,
+    })
+    for (const makeRecipe of shopImages) await uploadImage(mirror, makeRecipe())
+  }
+
+  /** The server ends with the lab. */
+  private async serveBucket(): Promise<void> {
+    const { folder, outside } = this.pages.lab
+    const directory = join(folder, 's3')
+    await createCheapRepository(join(directory, 'backups'))
+    outside.spawn(join(backupToolsFolder, 'rclone'), s3ServerArguments(directory, this.s3Address), { stdio: 'ignore' })
+    await eventually('S3 answers', () => outside.http(`http://${this.s3Address}/`), { timeoutMs: 60_000 })
+  }
+}
