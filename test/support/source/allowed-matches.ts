@@ -32,7 +32,7 @@ export const foreignMatches: Record<string, Places> = {
   restic: {
     'agent/data/backups/dead-locks.ts': 1,
     'agent/data/backups/repository-checks.ts': 1,
-    'agent/data/backups/repository.ts': 9,
+    'agent/data/backups/repository.ts': 10,
     'agent/data/backups/restic.ts': 4,
     'agent/data/backups/download.ts': 1,
     'agent/data/backups/snapshots.ts': 1,
