@@ -24,6 +24,18 @@ const escaped: Readonly<Record<string, string>> = {
 
 export type Warn = (sentence: string) => void
 
+const warningsMax = 10
+
+/** Passes each sentence on once, and only the first few. A file may be read for many services. */
+export function warnOnce(warn: Warn): Warn {
+  const said = new Set<string>()
+  return (sentence) => {
+    if (said.size >= warningsMax || said.has(sentence)) return
+    said.add(sentence)
+    warn(sentence)
+  }
+}
+
 /**
  * Adds the variables of a file to `into`, by the rules that Compose has for `.env` and `env_file`: comments, `export`,
  * `NAME=value` or `NAME: value`, quotes over several lines, `$` for variables except in single quotes. A name alone takes

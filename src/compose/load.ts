@@ -30,6 +30,8 @@ export interface LoadSettings {
   remote?: (path: string) => Promise<string | undefined>
   /** Called once for each variable that is used and not set. */
   onMissing: (name: string) => void
+  /** Called if a value in an env file loses a part, perhaps several times with one sentence. */
+  warn?: Warn
   /** Called for each relative path, with the absolute one that it becomes. */
   onRelativePath?: (written: string, absolute: string) => void
   /** Called for each bind whose source is relative, or begins with `~` or `$PWD`, with the absolute path that it becomes. */
@@ -146,6 +148,7 @@ export class ComposeLoader {
       envFiles === undefined
         ? defaultEnvFile(folder)
         : envFiles.filter((one) => one !== '/dev/null').map((one) => resolve(where.folder, one)),
+      this.settings.warn,
     )
     for (const [name, value] of environment) this.included.set(name, value)
     return this.merge(files, { folder, environment }, includedBy)

@@ -3,7 +3,6 @@ import { own } from '#base/own.js'
 import { basename, dirname, resolve } from 'node:path'
 import { invalid } from '#base/errors.js'
 import { parseBool } from '#base/values.js'
-import type { Warn } from './dotenv.js'
 import { interpolate } from './interpolate.js'
 import { ComposeLoader, defaultEnvFile, withEnvFiles, type Environment, type LoadSettings } from './load.js'
 import { completeServices, forOneHost, nameResources, withCompleteHooks } from './normalize.js'
@@ -91,20 +90,18 @@ export async function loadProject(options: ProjectOptions): Promise<Project> {
   const runnable = options.runsJobs === true ? withJobs(project, options.services ?? []) : project
   const chosen = options.services?.length ? selectServices(runnable, options.services) : project
   const selected = options.allResources === true ? chosen : withUsedResources(chosen)
-  return options.resolveFiles === false ? selected : resolveServiceFiles(selected)
+  return options.resolveFiles === false ? selected : resolveServiceFiles(selected, options.warn)
 }
 
 /** The Compose files, their directory, and the variables they are read with. */
-export function findComposeFiles(
-  {
-    cwd,
-    environment: given,
-    files,
-    folder,
-    envFiles,
-  }: Pick<ProjectOptions, 'cwd' | 'environment' | 'files' | 'folder' | 'envFiles'>,
-  warn?: Warn,
-): Found {
+export function findComposeFiles({
+  cwd,
+  environment: given,
+  files,
+  folder,
+  envFiles,
+  warn,
+}: Pick<ProjectOptions, 'cwd' | 'environment' | 'files' | 'folder' | 'envFiles' | 'warn'>): Found {
   const own: Environment = new Map(
     Object.entries(given).flatMap(([name, value]): [string, string][] => (value === undefined ? [] : [[name, value]])),
   )

@@ -6,11 +6,14 @@ import type { Project } from './project.js'
 import type { Service } from './specification.js'
 
 /** The project with the contents of each service's `env_file` and `label_file`. Its own keys have priority. */
-export function resolveServiceFiles(project: Project): Project {
+export function resolveServiceFiles(project: Project, warn?: Warn): Project {
   return {
     ...project,
     services: Object.fromEntries(
-      Object.entries(project.services).map(([name, service]) => [name, withServiceFiles(service, project.environment)]),
+      Object.entries(project.services).map(([name, service]) => [
+        name,
+        withServiceFiles(service, project.environment, refuseIfRequired, warn),
+      ]),
     ),
   }
 }
@@ -46,7 +49,7 @@ export function withServiceFiles(
   const labels = new Map<string, string>()
   for (const path of labelFiles) {
     if (!existsSync(path)) throw invalid(`label file ${path} not found`)
-    parseEnvFile(readText(path), path, (name) => labels.get(name), labels)
+    parseEnvFile(readText(path), path, (name) => labels.get(name), labels, warn)
   }
   return {
     ...service,

@@ -1,5 +1,6 @@
 import { notFound } from '#base/errors.js'
 import { clusterOnlyKeys } from '#compose/cluster-keys.js'
+import { warnOnce } from '#compose/dotenv.js'
 import { refuseJobs } from '#compose/jobs.js'
 import { loadProject, type Project, type ProjectOptions } from '#compose/project.js'
 import { readTextStream } from '#sys/read-text.js'
@@ -42,6 +43,7 @@ export async function projectOf(
     resolvePaths: true,
     stdin: () => readTextStream(stdin, 'standard input'),
     onMissing: (variable) => stderr.write(`The "${variable}" variable is not set. Defaulting to a blank string.\n`),
+    warn: warnOnce((sentence) => stderr.write(`WARNING: ${sentence}\n`)),
     ...options,
   })
   if (warnsOfClusterKeys) for (const sentence of clusterOnlyKeys(project)) stderr.write(`WARNING: ${sentence}\n`)

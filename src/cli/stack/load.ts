@@ -3,6 +3,7 @@ import { own } from '#base/own.js'
 import { withBackupLabels } from '#compose/backup-keys.js'
 import { ComposeLoader, type Environment, type LoadSettings } from '#compose/load.js'
 import { completeServices } from '#compose/normalize.js'
+import { warnOnce } from '#compose/dotenv.js'
 import { activeProfiles, findComposeFiles, hasProfile } from '#compose/project.js'
 import { withServiceFiles, type MissingEnvFile } from '#compose/service-files.js'
 import type { ComposeFile, Service } from '#compose/specification.js'
@@ -40,7 +41,7 @@ export interface StackFile extends ComposeFile {
   disabled: Record<string, Service>
 }
 
-export interface StackOptions extends Omit<LoadSettings, 'onRelativePath' | 'onLocalBind'> {
+export interface StackOptions extends Omit<LoadSettings, 'warn' | 'onRelativePath' | 'onLocalBind'> {
   environment: Readonly<Record<string, string | undefined>>
   /** The name of the stack, if it is known before the files are read. They see it as the name of a project. */
   stack?: string | undefined
@@ -54,8 +55,6 @@ export interface StackOptions extends Omit<LoadSettings, 'onRelativePath' | 'onL
   missingEnvFile?: (folder: string) => MissingEnvFile
 }
 
-const envWarningsMax = 10
-
 /**
  * Reads Compose files and merges each into the ones before. Without any, it finds them as `skep compose` does. Throws
  * `invalid` with the file and line of each mistake.
@@ -63,11 +62,9 @@ const envWarningsMax = 10
 export async function loadStackFile(files: readonly string[], options: StackOptions): Promise<StackFile> {
   const relativePaths = new Map<string, string>()
   const localBinds = new Map<string, string>()
-  const warnings = new Set<string>()
-  const warn = (sentence: string): void => {
-    if (warnings.size < envWarningsMax) warnings.add(sentence)
-  }
-  const { folder, files: absolute, environment: found } = findComposeFiles({ envFiles: [], ...options, files }, warn)
+  const warnings: string[] = []
+  const warn = warnOnce((sentence) => warnings.push(sentence))
+  const { folder, files: absolute, environment: found } = findComposeFiles({ envFiles: [], ...options, files, warn })
   if (absolute.length === 0) throw invalid('specify a Compose file (with --compose-file)')
   const { stack } = options
   // A file from standard input may come from anywhere.
@@ -77,6 +74,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     if (value !== undefined && !environment.has(name)) environment.set(name, value)
   const loader = new ComposeLoader({
     ...options,
+    warn,
     onRelativePath: (written, path) => relativePaths.set(path, written),
     onLocalBind: (written, source) => localBinds.set(source, written),
   })
@@ -108,7 +106,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     ...(commit !== undefined && { commit }),
     relativePaths,
     localBinds,
-    warnings: [...warnings],
+    warnings,
     inactive: all.flatMap(([name, service]) => (hasProfile(service, active) ? [] : [name])),
     disabled: Object.fromEntries(all.filter(([, service]) => !hasProfile(service, active))),
   }

@@ -231,4 +231,17 @@ echo '{"type": "rawsetenv", "message": "REGION=eu"}'`,
       /db-1 Started \n Container shop-db-1 Waiting \n Container shop-db-1 Healthy \n .*web-1 Restarting/,
     )
   })
+
+  it('warns once of each value that a dollar sign cuts short, in any env file', async () => {
+    folder.write({
+      'compose.yml': 'include: [db/db.yml]\nservices:\n  web: {image: web, env_file: [web.env, web.env]}\n',
+      'db/db.yml': 'services:\n  db: {image: db}\n',
+      '.env': 'A=my$hunter2\n',
+      'db/.env': 'B=my$hunter2\n',
+      'web.env': 'C=my$hunter2\n',
+    })
+    const { stderr } = await run('config', {})
+    assert.deepEqual(stderr.match(/(?<=^WARNING: )\w(?= in .* loses )/gm), ['A', 'B', 'C'])
+    assert.doesNotMatch(stderr, /hunter2/)
+  })
 })

@@ -39,12 +39,13 @@ describe('the Compose file of a checkout', () => {
   }
 
   it('warns once of each password that a dollar sign cuts short, and shows no part of it', async () => {
-    writeWeb({ env_file: ['web.env', 'web.env'] })
+    writeWeb({ env_file: ['web.env', 'web.env'] }, { include: ['db/db.yml'] })
+    write({ 'db/db.yml': { services: { db: { image: 'db' } } }, 'db/.env': 'C=my$hunter2\n' })
     write({ '.env': "A=my$hunter2\nQUOTED='my$hunter2'\nMEANT=$A${UNSET:-}\n", 'web.env': 'B="my$hunter2"\n' })
     const { warnings } = await loadWorkTree()
     assert.deepEqual(
       warnings.map((one) => one.split(' loses ')[0]),
-      [`A in ${root}/.env`, `B in ${root}/web.env`],
+      [`A in ${root}/.env`, `C in ${root}/db/.env`, `B in ${root}/web.env`],
     )
     assert.doesNotMatch(String(warnings), /hunter2/)
   })

@@ -1,6 +1,6 @@
 import { conflict, invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { parseEnvFile } from '#compose/dotenv.js'
+import { parseEnvFile, warnOnce } from '#compose/dotenv.js'
 import { checkoutVerb, type CheckoutOrder } from '#model/stacks/checkout.js'
 import { findHostKeys } from '#model/stacks/host-keys.js'
 import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
@@ -189,7 +189,8 @@ export function readVariables(
       )
     return environment[name]
   }
-  for (const file of files) parseEnvFile(readTextFile(file), file, lookup, variables)
+  const warn = warnOnce((sentence) => stderr.write(`WARNING: ${sentence}\n`))
+  for (const file of files) parseEnvFile(readTextFile(file), file, lookup, variables, warn)
   for (const item of items) {
     const [name = ''] = item.split('=', 1)
     const value = name === item ? environment[name] : item.slice(name.length + 1)
