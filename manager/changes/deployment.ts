@@ -5,7 +5,7 @@ import type { ServiceId } from '#model/ids.js'
 import type { ServiceSpec } from '#model/service.js'
 import { checkStackName, stackLabel } from '#model/stacks/stack.js'
 import type { ChangeDeps } from '../control/deps.js'
-import { surveyVolumes, type VolumeSurvey } from '../control/empty-volumes.js'
+import { emptySurvey, surveyVolumes, type VolumeSurvey } from '../control/empty-volumes.js'
 import { warnOfHeldPorts } from '../control/held-ports.js'
 import { withImpliedVolumes } from '../control/implied-volumes.js'
 import { withProjectMounts } from '../specs/project-mounts.js'
@@ -69,12 +69,11 @@ export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest, 
 
 /** A restore brings its data along, so there is nothing to ask the nodes. */
 export function prepareRestore(request: ChangeRequest, stack: string): Deployment {
-  const survey = { presentVolumes: [], startingEmpty: [], newVolumes: [], remarks: new Map() }
   return {
     request: withStackLabels({ ...request, stack }, stack),
     newServiceIds: new Map(),
     portWarnings: new Map(),
-    ...survey,
+    ...emptySurvey,
   }
 }
 

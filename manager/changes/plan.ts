@@ -59,30 +59,40 @@ export async function planDeployment(
   const written = applied.flatMap(({ kind, name }) => (kind === 'service' ? name : []))
   const ofPaths = await forecastPaths(deps, before, copy, written)
   const future = new Forecast(before, copy.view(), deps, remarks.rollbackTo !== undefined)
-  const forecast = (await runSteps(future.changes(), deps.clock, () => deps.store.nextTurn())).map((change) => ({
-    ...change,
-    ...(deployment.startingEmpty.includes(change.name) && { startsEmpty: true }),
-    ...(Boolean(deployment.remarks.get(change.name)?.warnings?.length) && { risksData: true }),
-    warnings: [
-      ...(warningsOf.get(`service ${change.name}`) ?? []),
-      ...change.warnings,
-      ...(ofPaths.get(change.name) ?? []),
-    ],
-  }))
-  // An automatic rollback must not stop at an older version: it asks the nodes whether the files have changed.
-  const services =
-    remarks.rollbackTo === undefined
-      ? forecast.map((change) => withDatabaseRisks(before, copy.view(), change))
-      : forecast
+  const forecast = await runSteps(future.changes(), deps.clock, () => deps.store.nextTurn())
+  const describeServices = (ignored: readonly string[]): PlannedChange[] => {
+    const counts = (warning: string): boolean => !ignored.includes(warning)
+    return forecast.map((change) => {
+      const described = {
+        ...change,
+        ...(deployment.startingEmpty.includes(change.name) && { startsEmpty: true }),
+        ...(deployment.remarks.get(change.name)?.warnings?.some(counts) && { risksData: true }),
+        warnings: [
+          ...(warningsOf.get(`service ${change.name}`) ?? []).filter(counts),
+          ...change.warnings,
+          ...(ofPaths.get(change.name) ?? []),
+        ],
+      }
+      // An automatic rollback must not stop at an older version: it asks the nodes whether the files have changed.
+      return remarks.rollbackTo === undefined ? withDatabaseRisks(before, copy.view(), described) : described
+    })
+  }
   const others = applied
     .flatMap(plannedChangeOf)
     .map((change) => (losesSecret(before, change, stack) ? { ...change, risksData: true } : change))
   const isPruned = ({ action }: PlannedChange): boolean => action === 'remove'
-  const changes = [...others.filter((change) => !isPruned(change)), ...services, ...others.filter(isPruned)]
+  const withOthers = (services: PlannedChange[]): PlannedChange[] => [
+    ...others.filter((change) => !isPruned(change)),
+    ...services,
+    ...others.filter(isPruned),
+  ]
+  const changes = withOthers(describeServices([]))
+  const { passingRemarks } = deployment
+  const lasting = passingRemarks.length > 0 ? withOthers(describeServices(passingRemarks)) : changes
   const volumeNodes = chooseVolumeNodes(future.homes, deployment.request)
   const snapshot =
     errors.length > 0 ? undefined : await forecastSnapshot(deps, before, copy.view(), deployment.request, actor)
-  const id = planIdOf(before, deployment.request, changes, snapshot ? [snapshot.extent] : errors)
+  const id = planIdOf(before, deployment.request, lasting, snapshot ? [snapshot.extent] : errors)
   return {
     plan: {
       id,

@@ -2,6 +2,7 @@ import { listSome } from '#base/list-some.js'
 import type { WrittenService } from '#model/control.js'
 import { withScaledReplicas } from '#model/services/autoscale.js'
 import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { nodeName, type Node } from '#model/node.js'
@@ -38,8 +39,21 @@ export interface VolumeSurvey {
   startingEmpty: readonly string[]
   /** The names of the volumes that no node has ever had. The notices are about these. */
   newVolumes: readonly string[]
+  /**
+   * The remarks on new volumes and on those that were removed with their services. The swarm forgets the latter within a
+   * minute, so such a warning may become a notice while somebody reads it.
+   */
+  passingRemarks: readonly string[]
   /** Warnings and notices about empty volumes and other writers, by service name. */
   remarks: ReadonlyMap<string, Pick<WrittenService, 'warnings' | 'notices'>>
+}
+
+export const emptySurvey: VolumeSurvey = {
+  presentVolumes: [],
+  startingEmpty: [],
+  newVolumes: [],
+  passingRemarks: [],
+  remarks: new Map(),
 }
 
 /**
@@ -71,7 +85,7 @@ async function findEmptyVolumes(
 ): Promise<VolumeSurvey> {
   // The admission, which comes later, says what is wrong.
   const wanted = services.filter(({ spec }) => localVolumeMounts(spec.task).length > 0 && isWellFormed(spec))
-  if (wanted.length === 0) return { presentVolumes: [], startingEmpty: [], newVolumes: [], remarks: new Map() }
+  if (wanted.length === 0) return emptySurvey
   const view = deps.store.view()
   const uses = wanted
     .flatMap(({ id, spec }) => findUses(view, { id, spec: withScaledReplicas(spec) }))
@@ -102,7 +116,10 @@ async function findEmptyVolumes(
   )
   const startingEmpty = unsettled.flatMap((use) => (describeUse(view, use, found) ? use.service.spec.name : []))
   const newVolumes = [...new Set([...fresh].map(({ volume }) => volume))]
-  return { presentVolumes: present, startingEmpty, newVolumes, remarks }
+  const passingRemarks = unsettled
+    .filter((use) => fresh.has(use) || isRemovedVolume(view, use))
+    .flatMap((use) => describeUse(view, use, found) ?? [])
+  return { presentVolumes: present, startingEmpty, newVolumes, passingRemarks, remarks }
 }
 
 /** Replaces the notices, which come for each volume and each service that mounts it, with one note. */
@@ -150,6 +167,16 @@ function isNewVolume(view: ReadTx, { volume, nodes, hasHome }: Use, found: Volum
     !hasHome &&
     nodes.every((node) => found.has(node) && !hasVanished(view, node.id, volume)) &&
     ![...found.values()].some((names) => names.has(volume))
+  )
+}
+
+/** Whether only removed services have a record of the volume, and its node has not lost it by itself. */
+function isRemovedVolume(view: ReadTx, { volume, nodes, hasHome }: Use): boolean {
+  const records = view.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
+  return (
+    hasHome &&
+    records.every(({ serviceId }) => !view.get('service', serviceId)) &&
+    !nodes.some(({ id }) => hasVanished(view, id, volume))
   )
 }
 

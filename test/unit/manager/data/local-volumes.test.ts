@@ -453,6 +453,23 @@ describe('a service with a local volume', () => {
       assert.match(warnings?.join() ?? '', /data of db starts empty, because n1 does not have it/)
     })
 
+    for (const defaults of [false, true])
+      it(`keeps the id of a plan when the swarm forgets a removed volume, ${defaults ? 'with' : 'without'} the defaults`, async () => {
+        const present = { n1: ['data'], n2: [], n3: [] }
+        await haveVolumes(present)
+        await deploy('shop_db')
+        await control.removeService(idOf('shop_db'))
+        await settle()
+        present.n1.length = 0
+        const request = { secrets: [], configs: [], networks: [], removedServices: [], stack: 'shop', defaults }
+        const plan = () => control.plan({ ...request, services: [withVolume('shop_db')] })
+        const seen = await plan()
+        assert.equal(seen.changes[0]?.risksData, true)
+        await manager.store.update((tx) => tx.remove('volumeLocation', 'data/shop_db'))
+        const later = await plan()
+        assert.deepEqual([later.id, later.changes[0]?.risksData], [seen.id, undefined])
+      })
+
     it('names the new volumes of a new stack with the defaults in one note', async () => {
       await haveVolumes({ n1: [], n2: ['other'], n3: [] })
       const services = Object.entries({ a: 'new', b: 'new', c: 'other', d: 'second' }).map(([name, source]) =>
