@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { TimeLimit, type Clock } from '#base/clock.js'
 import { invalid, notFound, unavailable } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
+import { own } from '#base/own.js'
 import { findLastChange } from '#engine/volume/last-change.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
@@ -110,7 +111,7 @@ export class HostCopies {
   }
 
   async restore(order: CopyRestoreOrder): Promise<RestoreResult['Volumes']> {
-    const { volume, id, beside, labels, isDryRun } = order
+    const { volume, id, beside, labels, besideLabels = {}, isDryRun } = order
     const { volumes } = this.deps
     const last = this.restores.get(volume)
     if (last?.id === id && !isDryRun) return last.result
@@ -122,8 +123,8 @@ export class HostCopies {
     const kept = []
     for (const name of names) {
       const from = name === volume ? id : asideName(name, id.slice(asideName(volume, '').length))
-      const own = volumes.has(name) ? volumes.labelsOf(name) : {}
-      const inherited = withLossesOf(mergeVolumeLabels(own, name === volume ? labels : {}), {})
+      const present = volumes.has(name) ? volumes.labelsOf(name) : (own(besideLabels, name) ?? {})
+      const inherited = withLossesOf(mergeVolumeLabels(present, name === volume ? labels : {}), {})
       if (await this.isKeptCopy(from, name)) kept.push({ name, from, labels: inherited })
     }
     if (isDryRun) return kept.map(({ name }) => ({ Name: name }))
@@ -142,8 +143,8 @@ export class HostCopies {
       return wanted.map(({ name }) => describeRestored(volumes, name, id))
     const empty = wanted.map(({ name, labels }) => {
       checkVolumeName(name)
-      const own = volumes.has(name) ? volumes.labelsOf(name) : {}
-      const { [backupSeriesLabel]: _series, [backedUpWithLabel]: _with, ...others } = mergeVolumeLabels(labels, own)
+      const present = volumes.has(name) ? volumes.labelsOf(name) : {}
+      const { [backupSeriesLabel]: _series, [backedUpWithLabel]: _with, ...others } = mergeVolumeLabels(labels, present)
       return { name, labels: withLossesOf(others, {}) }
     })
     return this.remember(volume, id, this.deps.backups.restoreKept(empty, id))

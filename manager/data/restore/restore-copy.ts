@@ -13,6 +13,7 @@ import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { askUntilAnswered } from './ask-again.js'
+import { findTaskLabels } from './task-labels.js'
 import { planTakeOver } from '../../control/restored-volumes.js'
 import { resolveLiveNode } from '../../store/resolve.js'
 import { listNodeCopies, type CopiesDeps } from '../copies/list-copies.js'
@@ -56,7 +57,13 @@ export async function restoreCopy(
   if (deployer !== undefined) checkReplacesOwnData(list.lineage, copy)
   const homeId = copy.HomeID || (homeIds[0] ?? '')
   const beside = isAlone ? [] : groupWith(groupsOn(tx, homeId), [volume]).volumes
-  const order = { volume, id, beside, labels: answers.get(homeId)?.labels ?? {} }
+  // A kept copy has lost its labels, and the node with the live volume may be gone.
+  const besideLabels = Object.fromEntries(beside.map((name) => [name, findTaskLabels(tx, name, homeId)]))
+  const home = answers.get(homeId)
+  const labels = home?.copies.some(({ kind }) => kind === 'volume')
+    ? (home.labels ?? {})
+    : { ...findTaskLabels(tx, volume, homeId), ...home?.labels }
+  const order = { volume, id, beside, labels, besideLabels }
   const planned = await ask(deps, copy.NodeID, questions.copyRestore, { ...order, isDryRun: true }, signal)
   const volumes = [...new Set([volume, ...beside])].filter((name) => planned.some(({ Name }) => Name === name))
   const restored = { volumes, nodeId: copy.NodeID, backupNodeId: copy.HomeID, momentMs: momentMsOf(copy) }

@@ -1,19 +1,16 @@
 import { conflict, notFound, unavailable } from '#base/errors.js'
-import { withoutBackupLabels } from '#model/data/backup-labels.js'
-import { withoutCopyLabels } from '#model/data/copy-labels.js'
 import type { RestoredVolumes } from '#model/data/volume-backup.js'
 import type { EmptyRestoreRequest, EmptyRestoreResult } from '#model/data/volume-copy.js'
-import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
 import { questions } from '#model/questions/questions.js'
 import { askUntilAnswered } from './ask-again.js'
+import { findLocation, findTaskLabels } from './task-labels.js'
 import { findVolumesBeside } from '../../control/backups.js'
 import { findVolumeHomes, planTakeOver } from '../../control/restored-volumes.js'
 import { resolveLiveNode } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 import type { CopiesDeps } from '../copies/list-copies.js'
 import { findMemberTasks } from '../rules/member-restores.js'
-import { listMountLabels } from '../rules/protection-gaps.js'
 
 /**
  * Gives the tasks of a volume an empty one, and has the leader `record` that they follow it if it is on another node. `id`
@@ -38,7 +35,7 @@ export async function restoreEmpty(
   const momentMs = location?.data?.createdMs ?? location?.meta.createdAtMs ?? 0
   const restored = { volumes: names, nodeId: target.id, backupNodeId: homeId, momentMs }
   const changesNode = planTakeOver(tx, restored).size > 0
-  const volumes = names.map((name) => ({ name, labels: labelsOf(tx, name, homeId) }))
+  const volumes = names.map((name) => ({ name, labels: findTaskLabels(tx, name, homeId) }))
   const results = await askUntilAnswered(deps, target.id, questions.emptyRestore, { id, volumes })
   if (changesNode) await record(restored)
   return { Hostname: nodeName(target), Volumes: results }
@@ -56,15 +53,4 @@ function findHome(tx: ReadTx, volume: string, named: Node | undefined): string {
   if (second !== undefined)
     throw conflict(`services on ${homeIds.length} nodes each have a volume ${volume}: choose one with --node`)
   return homeId
-}
-
-function findLocation(tx: ReadTx, volume: string, nodeId: string): VolumeLocation | undefined {
-  return tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity).find((one) => one.nodeId === nodeId)
-}
-
-/** The labels that a task would have created the volume with, such as its stack's. Schedules stay the service's. */
-function labelsOf(tx: ReadTx, volume: string, nodeId: string): Record<string, string> {
-  const location = findLocation(tx, volume, nodeId)
-  const entries = (location ? listMountLabels(tx, location) : []).flatMap((labels) => Object.entries(labels))
-  return withoutCopyLabels(withoutBackupLabels(Object.fromEntries(entries)))
 }

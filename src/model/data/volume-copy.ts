@@ -88,6 +88,8 @@ export interface CopyRestoreOrder {
   beside: string[]
   /** The labels of the live volume, which may be on another node. A volume that is set aside loses its own. */
   labels: Record<string, string>
+  /** The labels for those of `beside` that the node has no live volume of, by their names. */
+  besideLabels?: Record<string, Record<string, string>>
   isDryRun: boolean
 }
 

@@ -63,6 +63,7 @@ export const copyRestoreOrder = complete<CopyRestoreOrder>({
   id: text,
   beside: listOf(text),
   labels: mapOf(text),
+  besideLabels: maybe(mapOf(mapOf(text))),
   isDryRun: flag,
 })
 

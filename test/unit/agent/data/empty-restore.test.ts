@@ -107,4 +107,15 @@ describe('volumes that are restored empty', () => {
     await assert.rejects(copies.restoreEmpty({ ...order, id: '../data' }), /hexadecimal/)
     assert.deepEqual(names.map(filesOf), [['rows'], ['rows']])
   })
+
+  it('can come back on a node without the live volumes, each with the labels of the order', async () => {
+    const copies = await startDaemon()
+    for (const name of names) await volumes.setAside(name, `${name}.old-abcdef123456`)
+    const labels = { labels: { of: 'data' }, besideLabels: { log: { of: 'log' } } }
+    await copies.restore({ volume: 'data', id: 'data.old-abcdef123456', beside: names, ...labels, isDryRun: false })
+    assert.deepEqual(
+      names.map((name) => volumes.labelsOf(name)['of']),
+      names,
+    )
+  })
 })

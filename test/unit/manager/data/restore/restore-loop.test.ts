@@ -219,6 +219,36 @@ describe('the volumes of a swarm that was restored', () => {
         assert.equal(stateOf('db'), 'n3')
       })
 
+    it("get their tasks' labels with a kept copy, although their old node cannot tell them", async () => {
+      const { id } = must(manager.store.view().byName('service', 'db'), 'db exists')
+      await manager.updateSpec(id, (spec) => {
+        const mounts = ['data', 'log'].map((source) => ({
+          ...must(spec.task.container?.mounts[0], 'it has a volume'),
+          ...{ source, target: `/${source}`, volume: { noCopy: false, subpath: '', labels: { of: source } } },
+        }))
+        return { ...spec, task: { ...spec.task, container: containerSpec({ mounts }) } }
+      })
+      await settle(15_000)
+      held = { n3: holding('kept', 200) }
+      await restoreSwarm()
+      let labels: unknown
+      const askNode = nodesAnswering(
+        questions.copyRestore,
+        (_nodeId, order) => {
+          labels = [order.labels, order.besideLabels?.['log']]
+          return [{ Name: 'data' }, { Name: 'log' }]
+        },
+        nodesAnswering(questions.volumeCopies, (nodeId) => held[nodeId] ?? { copies: [] }),
+      )
+      await followAdvice(
+        terminalOf(manager, control, askNode),
+        stateOf('db'),
+        'volume-copy.ts: volume restore --id --node',
+        { naming: 'n3' },
+      )
+      assert.deepEqual(labels, [{ of: 'data' }, { of: 'log' }])
+    })
+
     it('have their newer data set aside on a node that returns too late', async () => {
       held = { n3: holding('volume', 200) }
       await setState('n3', 'down')
