@@ -1,5 +1,5 @@
 import { isIP } from 'node:net'
-import { invalid } from '#base/errors.js'
+import { invalid, kindOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { defaults } from '#model/defaults.js'
 import type { Node } from '#model/engine-api/swarm.js'
@@ -66,15 +66,17 @@ export const add = verb({
     const addHost = async (target: NewHost): Promise<void> => {
       const { name, host, facts } = target
       await ensureInstalled(context, target, packages)
+      const ip = peers.get(target)?.ip ?? ''
+      const request = { ListenAddr: isIP(ip) === 6 ? '[::]' : '0.0.0.0', RemoteAddrs: swarm.managers }
       if (!isInSwarm(facts)) {
         report(context, name, 'joining')
-        const ip = peers.get(target)?.ip ?? ''
         // The token travels in the body of a request, inside the ssh session.
-        await host.api.swarm.join({
-          ListenAddr: isIP(ip) === 6 ? '[::]' : '0.0.0.0',
-          AdvertiseAddr: ip,
-          RemoteAddrs: swarm.managers,
-          JoinToken: swarm.token,
+        await host.api.swarm.join({ ...request, AdvertiseAddr: ip, JoinToken: swarm.token })
+      } else if (swarm.nodes.some(({ ID, Status }) => ID === facts.info?.Swarm?.NodeID && Status?.State === 'down')) {
+        // After a recovery, it still looks for the old managers. One that knows the present ones refuses, and needs time.
+        report(context, name, 'returning to the swarm')
+        await host.api.swarm.join(request).catch((thrown: unknown) => {
+          if (kindOf(thrown) !== 'unavailable') throw thrown
         })
       }
       await finishNode(context, context.api, target)
