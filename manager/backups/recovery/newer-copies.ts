@@ -1,10 +1,15 @@
+import { listSome } from '#base/list-some.js'
 import { placeSecretName } from '#model/backups/backup-place.js'
 import type { SavedGroup, StackDescription } from '#model/backups/stack-backup.js'
 import type { RecoveredStack, SwarmRecovery } from '#model/backups/swarm-recovery.js'
 import { describeCopy, findNewerCopies } from '#model/data/volume-copy.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
 import { NodeState } from '#model/node.js'
 import { addBackups, listNodeCopies, type CopiesDeps } from '../../data/copies/list-copies.js'
+import { findRejoinedNode } from '../../data/rules/home-advice.js'
 import type { ReadTx } from '../../store/store.js'
+
+type Place = Pick<SavedGroup, 'nodeId' | 'nodeName'>
 
 /** The nodes of the old swarm that have joined the recovered one. */
 export function listReturnedIds(tx: ReadTx, { startedAtMs }: SwarmRecovery): string[] {
@@ -38,6 +43,38 @@ export async function findKeptSources(
     )
   }
   return { keptSources, notes }
+}
+
+/**
+ * Names the hosts that have not returned, and had the restored data or its standby copy. If the swarm had one host, its
+ * owner knows that it is lost.
+ */
+export function describeAbsentHosts(
+  tx: ReadTx,
+  { startedAtMs }: SwarmRecovery,
+  { data }: StackDescription,
+  keptSources: readonly string[],
+): string[] {
+  if (tx.list('node').filter(({ meta }) => meta.createdAtMs < startedAtMs).length < 2) return []
+  const isAbsent = (place: Place): boolean =>
+    tx.get('node', place.nodeId)?.status.state === NodeState.down && !findRejoinedNode(tx, place)
+  return data.flatMap((group) => {
+    const sources = group.sources.filter(({ name }) => !keptSources.includes(name))
+    const places = [group, ...sources.flatMap(({ name }) => listPlaces(tx, group, name))]
+    const hosts = new Set(places.filter(isAbsent).map(({ nodeName }) => nodeName))
+    if (sources.length === 0 || hosts.size === 0) return []
+    const names = listSome(sources.map(({ name, path }) => path ?? name))
+    return `If ${[...hosts].join(' or ')} still exists, it may have newer data of ${names}. Bring it back before clients write here.`
+  })
+}
+
+/** Where the swarm's state has a volume of the group, which may have moved since the backup, and its standby copy. */
+function listPlaces(tx: ReadTx, { users }: SavedGroup, volume: string): Place[] {
+  const homes = users.flatMap(({ service }) => tx.get('volumeLocation', volumeLocationId(volume, service)) ?? [])
+  const standbys = tx
+    .standbysOfVolume(volume)
+    .filter(({ primaryId }) => homes.some(({ nodeId }) => nodeId === primaryId))
+  return [...homes, ...standbys.map(({ targetId, targetName }) => ({ nodeId: targetId, nodeName: targetName }))]
 }
 
 async function findNewerCopy(

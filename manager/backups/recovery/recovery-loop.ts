@@ -8,7 +8,7 @@ import type { RecoveredStack } from '#model/backups/swarm-recovery.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
 import { NodeState } from '#model/node.js'
 import type { AskDeps } from '#model/questions/question.js'
-import { findKeptSources, listReturnedIds } from './newer-copies.js'
+import { describeAbsentHosts, findKeptSources, listReturnedIds } from './newer-copies.js'
 import { restoreDataOutsideStacks } from './outside-stacks.js'
 import { advanceRecovery, endWaiting } from './transitions.js'
 import type { Jobs } from '../../store/loop-jobs.js'
@@ -102,7 +102,12 @@ class RecoveryLoop implements LoopHandler {
           error: '',
           returnedIds,
           ...kept,
-          notes: [...kept.notes, ...describeGaps(description), ...describeOlderData(description, kept.keptSources)],
+          notes: [
+            ...kept.notes,
+            ...describeAbsentHosts(view, recovery, description, kept.keptSources),
+            ...describeGaps(description),
+            ...describeOlderData(description, kept.keptSources),
+          ],
         }
       notes.push(...kept.notes)
     } else if (stack.name !== '') notes.push("It has no backup, so its services are as the swarm's state had them.")

@@ -66,9 +66,18 @@ function judgeStack(tx: ReadTx, stack: RecoveredStack, nowMs: number): Pick<Stac
   if (phase === 'failed')
     return { State: 'blocked', Waits: [asSentence(error), ...unmet, asSentence(adviseRestore(stack))] }
   if (phase !== 'back') {
-    const awaited = listLostGroups(tx).filter(({ volumes }) => volumes.some((volume) => keptSources.includes(volume)))
-    const texts = [error, restore?.error ?? '', ...awaited.map(({ pending }) => `it ${pending.status}`)]
-    return { State: 'restoring', Waits: texts.filter(Boolean).map(asSentence) }
+    const awaited = listLostGroups(tx)
+      .filter(({ volumes }) => volumes.some((volume) => keptSources.includes(volume)))
+      .map(({ pending }) => pending)
+    const texts = [
+      error,
+      restore?.error ?? '',
+      ...awaited.flatMap(({ status, remedy = '' }) => [`it ${status}`, remedy]),
+    ]
+    return {
+      State: awaited.some(({ remedy }) => remedy) ? 'blocked' : 'restoring',
+      Waits: texts.filter(Boolean).map(asSentence),
+    }
   }
   const waits = listServicesOf(tx, name).flatMap((service) => findWait(tx, service) ?? [])
   const isUnproven =

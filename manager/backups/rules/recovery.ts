@@ -3,6 +3,7 @@ import type { LostData, RecoveredStack, SwarmRecovery } from '#model/backups/swa
 import { boundPathsOf } from '#model/data/bound-paths.js'
 import { partWithin } from '#model/data/directory-move.js'
 import { dataOf } from '#model/data/task-data.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { oneOffServiceId } from '#model/jobs/one-off.js'
 import type { Failure } from '#model/monitoring/failure.js'
@@ -46,6 +47,10 @@ export function waitForRecovery(tx: ReadTx, task: Task): Failure | undefined {
   const stack = findAwaitedStack(tx, service)
   if (stack?.phase === 'failed')
     return { kind: 'waiting', detail: 'waits for its stack, whose restore has failed', remedy: adviseRestore(stack) }
+  const obstacle = stack?.keptSources
+    .map((volume) => tx.get('volumeLocation', volumeLocationId(volume, service.spec.name))?.restore)
+    .find((pending) => pending?.remedy)
+  if (obstacle?.remedy) return { kind: 'waiting', detail: obstacle.status, remedy: obstacle.remedy }
   if (stack || bindsAwaitedPath(tx, recovery, task))
     return { kind: 'waiting', detail: 'waits for the recovery of the swarm', awaits: 'turn' }
   const lost = recovery.lostData.find(

@@ -20,7 +20,17 @@ export interface Choice {
   unasked: UnaskedPlace[]
 }
 
-/** Compares all copies of lost volumes. Throws `conflict` with the remedy if their tasks have to wait. */
+/** No copy can be taken without a person's choice. The message says why. */
+export class ChoiceError extends Error {
+  constructor(
+    message: string,
+    readonly remedy: string,
+  ) {
+    super(message)
+  }
+}
+
+/** Compares all copies of lost volumes. Throws `ChoiceError`, or `conflict` while a node does not answer. */
 export async function chooseCopy(deps: CopiesDeps, group: LostGroup, signal: AbortSignal): Promise<Choice> {
   const { volumes, sourceId } = group
   const onNodes = await Promise.all(volumes.map((volume) => listNodeCopies(deps, volume, signal)))
@@ -31,8 +41,9 @@ export async function chooseCopy(deps: CopiesDeps, group: LostGroup, signal: Abo
     .flatMap(({ Copies }) => Copies)
     .filter(({ Kind, NodeID }) => (Kind === 'live' || Kind === 'unused') && NodeID === (moved?.id ?? sourceId))
   if (moved && current.some(({ InReach }) => !InReach))
-    throw conflict(
-      `it has moved to ${moved.name} after the swarm's backup. Bring that node back with "skep swarm join" there, or ${describeOtherWays(group)}`,
+    throw new ChoiceError(
+      `it has moved to ${moved.name} after the swarm's backup`,
+      `Bring that node back with "skep swarm join" there, or ${describeOtherWays(group)}`,
     )
   const isPresent = current.filter(({ InReach }) => InReach).length === volumes.length
   // The old node compares its volumes with their backups itself, and needs no repository for that.
@@ -46,8 +57,9 @@ export async function chooseCopy(deps: CopiesDeps, group: LostGroup, signal: Abo
     copies.some(({ Volume, Kind, NodeID }) => Volume === name && Kind === newest.Kind && NodeID === newest.NodeID),
   )
   if (isOwn && isWhole && !needsConsent(deps.store.view(), group, newest)) return { copy: newest, unasked }
-  throw conflict(
-    `the newest copy in reach is ${describeCopy(newest)}. Go on with it by ${commandForCopy(newest)}, or ${describeOtherWays(group)}`,
+  throw new ChoiceError(
+    `the newest copy in reach is ${describeCopy(newest)}`,
+    `Go on with it by ${commandForCopy(newest)}, or ${describeOtherWays(group)}`,
   )
 }
 

@@ -3,8 +3,8 @@ import { messageOf } from '#base/errors.js'
 import { describeCopy, describeUnasked, momentMsOf, type VolumeCopy } from '#model/data/volume-copy.js'
 import { NodeState } from '#model/node.js'
 import type { AskDeps } from '#model/questions/question.js'
-import { chooseCopy } from './choose-copy.js'
-import { endLostMoves, findMarked, waitsFor, type LostGroup } from './lost-volumes.js'
+import { ChoiceError, chooseCopy } from './choose-copy.js'
+import { endLostMoves, findMarked, waitsFor, type LostGroup, type Wait } from './lost-volumes.js'
 import { recordRestoredVolumes } from '../../control/restored-volumes.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
@@ -27,7 +27,7 @@ export class CopyChoices {
   /** These three are by the key of the group. */
   private readonly jobs: Jobs<Comparison>
   private readonly withoutNewerCopy = new Map<string, Comparison>()
-  private readonly obstacles = new Map<string, string>()
+  private readonly obstacles = new Map<string, Wait>()
 
   constructor(
     private readonly deps: LoopDeps & AskDeps,
@@ -37,7 +37,7 @@ export class CopyChoices {
     this.jobs = loop.jobs({
       atOnce: comparedAtOnce,
       run: (job, signal) => this.compare(job, signal),
-      onFailure: ({ group }, thrown) => void this.obstacles.set(group.key, messageOf(thrown).slice(0, errorLengthMax)),
+      onFailure: ({ group }, thrown) => void this.obstacles.set(group.key, describeObstacle(group, thrown)),
       pauseMs: (failures) => 1_000 + backoffMs(deps.rng, 2_000, 30_000, failures),
       onEnd,
     })
@@ -50,9 +50,10 @@ export class CopyChoices {
   }
 
   /** Starts a comparison unless one is under way. Returns why the group's tasks wait. */
-  start(tx: ReadTx, group: LostGroup): string {
+  start(tx: ReadTx, group: LostGroup): Wait {
     this.jobs.start(group.key, { group, readyIds: new Set(listReadyIds(tx)) })
-    return `${waitsFor(group)}: ${this.obstacles.get(group.key) ?? 'the copies on nodes and in repositories are being compared'}`
+    const status = `${waitsFor(group)}: the copies on nodes and in repositories are being compared`
+    return this.obstacles.get(group.key) ?? { status, remedy: '' }
   }
 
   /** Forgets all groups but these, and ends the comparisons that lack a node. */
@@ -82,6 +83,13 @@ export class CopyChoices {
     endLostMoves(tx, this.deps, job.group)
     const restored = { volumes, nodeId: copy.NodeID, backupNodeId: sourceId, momentMs: momentMsOf(copy) }
     recordRestoredVolumes(tx, this.deps, restored, copy.Kind === 'standby' ? copy.ID : '')
+  }
+}
+
+function describeObstacle(group: LostGroup, thrown: unknown): Wait {
+  return {
+    status: `${waitsFor(group)}: ${messageOf(thrown).slice(0, errorLengthMax)}`,
+    remedy: thrown instanceof ChoiceError ? thrown.remedy.slice(0, errorLengthMax) : '',
   }
 }
 

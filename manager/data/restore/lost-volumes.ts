@@ -20,6 +20,9 @@ export interface LostGroup extends VolumeGroup {
   pending: PendingRestore
 }
 
+/** Why a restore waits, and the remedy. Both are always stored, so that an empty remedy clears an outdated one. */
+export type Wait = Required<Pick<PendingRestore, 'status' | 'remedy'>>
+
 /** Volumes that no service uses are left out: they are restored once one does. */
 export function listLostGroups(tx: ReadTx): LostGroup[] {
   const marked = tx.list('volumeLocation').filter(({ restore }) => restore)
@@ -105,7 +108,7 @@ export function waitsFor({ volumes }: Pick<Placed, 'volumes'>): string {
 }
 
 /** The reason and the remedies for tasks whose volumes only their old node has. */
-export function describeMissingBackup(group: LostGroup): Required<Pick<PendingRestore, 'status' | 'remedy'>> {
+export function describeMissingBackup(group: LostGroup): Wait {
   const [{ service, slot }, volume = ''] = [must(group.slots[0], 'a service uses the group'), group.volumes[0]]
   return {
     status: `${waitsFor(group)}, of which the restored swarm knows no backup`,

@@ -20,6 +20,7 @@ import {
   updatePending,
   waitsFor,
   type LostGroup,
+  type Wait,
 } from './lost-volumes.js'
 import { findAwaitedStack } from '../../backups/rules/recovery.js'
 import { recordRestoredVolumes } from '../../control/restored-volumes.js'
@@ -51,8 +52,6 @@ interface Job {
   target: Node
 }
 
-/** Why a restore waits, and the remedy. Both are always stored, so that an empty remedy clears an outdated one. */
-type Wait = Required<Pick<PendingRestore, 'status' | 'remedy'>>
 const waitOf = (status: string, remedy = ''): Wait => ({ status, remedy })
 
 interface Failure {
@@ -134,7 +133,7 @@ class RestoreLoop implements LoopHandler {
 
   /** Starts a job if a node can take the group now. Returns what the store should say of it. */
   private advance(tx: ReadTx, placer: GroupPlacer, group: LostGroup): Partial<PendingRestore> | undefined {
-    if (!this.choices.allowsRestore(tx, group)) return waitOf(this.choices.start(tx, group))
+    if (!this.choices.allowsRestore(tx, group)) return this.choices.start(tx, group)
     const failure = this.failures.get(group.key)
     if (failure && this.jobs.has(group.key)) return failure.wait
     const target = this.chooseTarget(tx, placer, group)

@@ -6,8 +6,8 @@ import { currentRelease } from '#model/release.js'
 import { powerCut } from '../../lab/faults.js'
 import { builtDaemon, type Outcome } from '../../lab/lab-host.js'
 import { Lab } from '../../lab/lab.js'
-import { SshHosts } from '../../lab/ssh-hosts.js'
-import { printLogs } from '../../lab/swarm.js'
+import { skepScript, SshHosts } from '../../lab/ssh-hosts.js'
+import { nodes, printLogs } from '../../lab/swarm.js'
 import { followAdvice } from '../../support/advice.js'
 import { backupToolOrSkip, createCheapRepository, rareSchedules } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
@@ -169,5 +169,18 @@ describe('a swarm of two hosts that comes back on a bare one, from its recovery 
     const { key } = parseRecoveryFile(readFileSync(pathOf('recovery'), 'utf8'))
     const texts = [readFileSync(host.logPath, 'utf8'), audit, ssh.commands, outcome.stdout].join()
     assert.ok(!texts.includes(key) && !texts.includes('horse'))
+  })
+
+  it('has named the worker that may have newer data, which "node add" brings back as the same node', async () => {
+    assert.match(outcome.stdout, /^ {2}note {3}If h2 still exists, it may have newer data of \S+srv\/db\./m)
+    ssh.write(lab.host(2), { 'usr/bin/skep': skepScript })
+    await lab.host(2).startDaemon()
+    const added = await lab.outside.run('skep', ['node', 'add', packageFlag, 'ssh://root@host2'], {
+      env: ssh.env,
+      timeoutMs: 500_000,
+    })
+    assert.equal(added.code, 0, added.stdout + added.stderr)
+    const states = (await nodes(lab.host(3))).map(({ hostname, status }) => `${hostname} ${status}`)
+    assert.deepEqual(states, ['h1 Down', 'h2 Ready', 'h3 Ready'])
   })
 })

@@ -13,6 +13,7 @@ import type { Control } from '#model/control.js'
 import { directoryLocationPrefix } from '#model/data/directory-location.js'
 import type { HeldCopy } from '#model/data/volume-copy.js'
 import type { NodeId } from '#model/ids.js'
+import type { Availability } from '#model/node.js'
 import { questions } from '#model/questions/questions.js'
 import { currentRelease } from '#model/release.js'
 import type { Service, ServiceSpec } from '#model/service.js'
@@ -53,11 +54,16 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     )
   }
 
-  async function deploy(stack: string, mount: Partial<MountSpec> = {}, over: Partial<ServiceSpec> = {}): Promise<void> {
+  async function deploy(
+    stack: string,
+    mount: Partial<MountSpec> = {},
+    over: Partial<ServiceSpec> = {},
+    constraints = ['node.hostname==n1'],
+  ): Promise<void> {
     const mounts = [
       { type: 'volume' as const, source: `${stack}_data`, target: '/data', readOnly: false, consistency: '', ...mount },
     ]
-    const placement = { constraints: ['node.hostname==n1'], preferences: [], maxReplicas: 0, platforms: [] }
+    const placement = { constraints, preferences: [], maxReplicas: 0, platforms: [] }
     const task = taskSpec({ container: containerSpec({ image: 'app:1', mounts }), placement })
     await control.createService(serviceSpec(`${stack}_app`, { labels: { [stackLabel]: stack }, task, ...over }))
     await settle(6_000)
@@ -157,6 +163,9 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     return notes
   }
 
+  const setAvailability = (id: string, availability: Availability): Promise<void> =>
+    manager.setNode(id, (node) => ({ ...node, spec: { ...node.spec, availability } }))
+
   async function bringBack(id: string): Promise<void> {
     manager.agent.silent.delete(id)
     await manager.setNode(id, (node) => ({ ...node, status: { ...node.status, state: 'ready' } }))
@@ -238,6 +247,37 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     await bringBack('n2')
     await settle(30_000)
     assert.deepEqual([stateOf('shop'), listStates()], ['app:1 on n2', ['shop running']])
+  })
+
+  it('name the hosts that may still have newer data, but not one that has returned', async () => {
+    await setAvailability('n2', 'pause')
+    await deploy('shop', { volume: { noCopy: false, subpath: '', labels: { 'skep.copies': '2' } } }, {}, [])
+    await setAvailability('n2', 'active')
+    await settle()
+    await backUp('shop')
+    isStagingSlow = true
+    await restoreSwarm()
+    await settle(3_000)
+    const findHosts = (): string | undefined =>
+      /If (.*) still exists, it may have newer data of shop_data/.exec(
+        reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks[0]?.Notes.join() ?? '',
+      )?.[1]
+    assert.equal(findHosts(), 'n1 or n2')
+    await bringBack('n2')
+    await settle(3_000)
+    assert.equal(findHosts(), 'n1')
+  })
+
+  it("ask for the user's choice at once if the newest copy was kept aside", async () => {
+    await deploy('shop')
+    await backUp('shop')
+    held = { new: [{ kind: 'kept', id: 'shop_data.old-a', timeMs: manager.clock.nowMs() + 500 }] }
+    await restoreSwarm()
+    await settle()
+    const [{ State, Waits } = assert.fail()] = reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks
+    assert.equal(State, 'blocked')
+    for (const text of [Waits.join(' '), stateOf('shop')])
+      assert.match(text, /newest copy .* "skep volume restore shop_data --id shop_data\.old-a --node new"/)
   })
 
   it('get a volume that they have shared from the newest backup of it', async () => {
@@ -341,7 +381,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
       readOnly: false,
       consistency: '',
     }))
-    await manager.setNode('n2', (node) => ({ ...node, spec: { ...node.spec, availability: 'pause' } }))
+    await setAvailability('n2', 'pause')
     await deploy('shop', {}, { task: taskSpec({ container: containerSpec({ mounts }) }) })
     await backUp('shop')
     await restoreSwarm()
