@@ -121,8 +121,9 @@ export class StandbySource {
       throw new StatusError('forbidden', 'the volume was not offered to this node')
     if (stamps) await this.compare(offer, stamps)
     const { moment, revoked } = offer
-    moment.signal.throwIfAborted()
     using signal = anySignal(call.signal, revoked.signal, moment.signal)
+    // The round may have ended during the comparison.
+    signal.throwIfAborted()
     offer.idleTimer?.cancel()
     try {
       await moment.send(volume, { wanted, accept: () => call.accept(), signal })
