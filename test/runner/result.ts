@@ -17,7 +17,13 @@ export interface Result extends Counts {
 }
 
 export const noCounts: Counts = { passed: 0, skipped: 0, failures: [], cpuSeconds: 0 }
-export const emptyResult = (name: string): Result => ({ ...noCounts, name, wallSeconds: 0, skipReasons: [] })
+export const emptyResult = (name: string): Result => ({
+  ...noCounts,
+  failures: [],
+  name,
+  wallSeconds: 0,
+  skipReasons: [],
+})
 
 export const hasPassed = ({ passed, failures, isLeftOut }: Result): boolean =>
   passed > 0 && failures.length === 0 && !isLeftOut

@@ -155,12 +155,12 @@ describe('the test runner', function () {
   })
 
   it('fails the files for which the time did not suffice, started or not', async () => {
-    const args = ['--parallel=1', '--within=4', file('a', hangs), file('b', hangs)]
+    const args = ['--parallel=1', '--within=4', ...['a', 'b', 'c'].map((name) => file(name, hangs))]
     const { output, code } = await run(args, { SKEP_SUITE_LIMITS_MS: '600000,10000' })
     assert.equal(code, 1, output)
     assert.match(
       output,
-      /\nfailed:\n( +\S+\/[ab]\.test\.ts: not run to its end .*\n){2}\n0 passed, 2 failed, 0 skipped\n$/,
+      /\nfailed:\n( +\S+\/[abc]\.test\.ts: not run to its end .*\n){3}\n0 passed, 3 failed, 0 skipped\n$/,
     )
   })
 
