@@ -316,8 +316,8 @@ export class Dispatcher {
       .flatMap((id) => view.get('node', id) ?? [])
       .filter(({ status }) => status.state === 'ready')
     const messages = this.dataPaths.messages(nodes)
-    const changed = nodes.filter(({ id, status }) => status.message !== (messages.get(id)?.message ?? ''))
-    await Promise.all(changed.map(({ id }) => this.updates.message(id, messages.get(id) ?? { message: '' })))
+    // Only the transaction can tell whether a message changes: the view lacks the writes for earlier reports.
+    await Promise.all(nodes.map(({ id }) => this.updates.message(id, messages.get(id) ?? { message: '' })))
   }
 
   /** The calling node, identified by its certificate. */

@@ -14,6 +14,7 @@ import { createTestStore } from '#test/support/cluster/memory-cluster.js'
 import { clusterNetwork } from '#test/support/networks/network-rows.js'
 import { cluster, node } from '#test/support/cluster/objects.js'
 import { systemClock } from '#sys/system-clock.js'
+import { dispatcherFixture } from './fixture.js'
 
 const container = (digit: string): string => digit.repeat(64)
 const signal = new AbortController().signal
@@ -169,6 +170,23 @@ describe('the data path of a node', () => {
     }))
   const faults = (paths: DataPaths, ...names: string[]): string[] =>
     [...paths.messages(nodes(...names))].map(([id, { dataPathFault }]) => `${id}: ${dataPathFault}`)
+
+  it('has no fault after a report that is taken back before it was written', async () => {
+    const { store, dispatcher, agent } = await dispatcherFixture()
+    const reporter = agent('n2')
+    await Promise.all([agent('n1').register(), reporter.register()])
+    const report = (...silent: string[]): Promise<unknown> =>
+      dispatcher.handlers.reportDataPath(
+        { sessionId: reporter.sessionId, problem: '', silent, answering: 1 - silent.length },
+        reporter.call(),
+      )
+    const readFault = (): string | undefined => store.view().get('node', 'n1')?.status.dataPathFault
+    await Promise.all([report('n1'), report()])
+    assert.equal(readFault(), undefined)
+    await report('n1')
+    assert.match(readFault() ?? '', /not reachable/)
+    await dispatcher.stop()
+  })
 
   it('is reported if others get no answer from it, or if it gets none from anybody', () => {
     const paths = new DataPaths()
