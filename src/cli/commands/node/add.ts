@@ -67,11 +67,15 @@ export const add = verb({
       const { name, host, facts } = target
       await ensureInstalled(context, target, packages)
       const ip = peers.get(target)?.ip ?? ''
-      const request = { ListenAddr: isIP(ip) === 6 ? '[::]' : '0.0.0.0', RemoteAddrs: swarm.managers }
+      // The token travels in the body of a request, inside the ssh session. With it, no manager gives up its state.
+      const request = {
+        ListenAddr: isIP(ip) === 6 ? '[::]' : '0.0.0.0',
+        RemoteAddrs: swarm.managers,
+        JoinToken: swarm.token,
+      }
       if (!isInSwarm(facts)) {
         report(context, name, 'joining')
-        // The token travels in the body of a request, inside the ssh session.
-        await host.api.swarm.join({ ...request, AdvertiseAddr: ip, JoinToken: swarm.token })
+        await host.api.swarm.join({ ...request, AdvertiseAddr: ip })
       } else if (swarm.nodes.some(({ ID, Status }) => ID === facts.info?.Swarm?.NodeID && Status?.State === 'down')) {
         // After a recovery, it still looks for the old managers. One that knows the present ones refuses, and needs time.
         report(context, name, 'returning to the swarm')
