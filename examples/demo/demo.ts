@@ -5,7 +5,7 @@ import { messageOf } from '#base/errors.js'
 import { endpointVariables } from '#client/config/contexts/endpoint.js'
 import { Lab } from '#test/lab/lab.js'
 import { repositoryRoot } from '#test/lab/lab-paths.js'
-import { tellStory } from './story.js'
+import { runTutorialSteps } from './story.js'
 
 /** Where the name of the running demo is kept. */
 const stateFile = join(repositoryRoot, '.cache/demo.json')
@@ -26,7 +26,7 @@ async function up(): Promise<void> {
   try {
     mkdirSync(dirname(stateFile), { recursive: true })
     writeFileSync(stateFile, JSON.stringify({ lab: lab.name, sockets }))
-    await tellStory(lab)
+    await runTutorialSteps(lab)
     console.log('\nTake it down with:  npm run demo -- down')
     lab.keep()
     // The daemons live on; this process has no more to do with them.

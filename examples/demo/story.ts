@@ -20,7 +20,7 @@ class Migration(migrations.Migration):
     operations = [migrations.RunSQL("DELETE FROM shop_order")]
 `
 
-export async function tellStory(lab: Lab): Promise<void> {
+export async function runTutorialSteps(lab: Lab): Promise<void> {
   // This refuses an HAProxy that is too old before the user has waited for a deployment.
   await findHaproxy(process.env)
   const [h1, h2] = [lab.host(1), lab.host(2)]

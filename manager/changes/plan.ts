@@ -61,14 +61,14 @@ export async function planDeployment(
   const future = new Forecast(before, copy.view(), deps, remarks.rollbackTo !== undefined)
   const forecast = await runSteps(future.changes(), deps.clock, () => deps.store.nextTurn())
   const describeServices = (ignored: readonly string[]): PlannedChange[] => {
-    const counts = (warning: string): boolean => !ignored.includes(warning)
+    const isKept = (warning: string): boolean => !ignored.includes(warning)
     return forecast.map((change) => {
       const described = {
         ...change,
         ...(deployment.startingEmpty.includes(change.name) && { startsEmpty: true }),
-        ...(deployment.remarks.get(change.name)?.warnings?.some(counts) && { risksData: true }),
+        ...(deployment.remarks.get(change.name)?.warnings?.some(isKept) && { risksData: true }),
         warnings: [
-          ...(warningsOf.get(`service ${change.name}`) ?? []).filter(counts),
+          ...(warningsOf.get(`service ${change.name}`) ?? []).filter(isKept),
           ...change.warnings,
           ...(ofPaths.get(change.name) ?? []),
         ],
@@ -87,6 +87,7 @@ export async function planDeployment(
     ...others.filter(isPruned),
   ]
   const changes = withOthers(describeServices([]))
+  // The id leaves out the remarks that change by themselves, so that the user's answer stays valid.
   const { passingRemarks } = deployment
   const lasting = passingRemarks.length > 0 ? withOthers(describeServices(passingRemarks)) : changes
   const volumeNodes = chooseVolumeNodes(future.homes, deployment.request)

@@ -6,7 +6,7 @@ import { nodeName } from '#model/node.js'
 import type { FormerState } from '#node/former-states.js'
 import { problem, withCode } from './finding.js'
 
-/** What a forced new swarm has left behind: two swarms, or the state of the one that this manager has left. */
+/** The findings after `--force-new-cluster`: a second swarm that still runs, and former states on this manager's disk. */
 export function rivalFindings(
   manager: Pick<Manager, 'raft' | 'store'> | undefined,
   states: readonly FormerState[],

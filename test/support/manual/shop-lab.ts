@@ -16,7 +16,7 @@ import type { PageLab } from './page-lab.js'
 
 const domain = 'shop.example.com'
 
-/** What the reader of the README and the tutorial has: a clone, servers, a domain, a certificate authority and a bucket. */
+/** The lab for the README and the tutorial: a clone, servers, a domain, a certificate authority and a bucket. */
 export class ShopLab implements AsyncDisposable {
   readonly clone: string
   private readonly home: string
