@@ -44,8 +44,8 @@ export class Life {
     const { wallClock } = this.servers.first
     this.traffic.set(this.shop, new Traffic(this.shop, wallClock, { visitEveryMs: 250, writeEveryMs: 500 }))
     if (this.isShort) return
-    this.traffic.set(this.pushed, new Traffic(this.pushed, wallClock, { visitEveryMs: 1_000, writeEveryMs: 1_500 }))
-    this.traffic.set(this.blog, new Traffic(this.blog, wallClock, { visitEveryMs: 1_500, writeEveryMs: 2_000 }))
+    this.traffic.set(this.pushed, new Traffic(this.pushed, wallClock, { visitEveryMs: 1_000, writeEveryMs: 2_000 }))
+    this.traffic.set(this.blog, new Traffic(this.blog, wallClock, { visitEveryMs: 2_000, writeEveryMs: 3_000 }))
   }
 
   trafficOf(application: Application): Traffic {
@@ -59,19 +59,39 @@ export class Life {
         const traffic = this.trafficOf(application)
         await checkVersions(application)
         await checkRows(application, traffic)
-        await checkUploads(application, traffic)
+        await checkUploads(application, { uploads: traffic.sampleUploads() })
         await checkRequests(application, traffic)
       }),
     )
-    await this.ways.checkCode()
-    await this.ways.checkCommits(await checkStatus(this.servers, this.applications))
-    await checkDoctor(this.servers, this.applications)
-    this.servers.checkProjectsAreHidden()
-    await this.ports.check()
+    await this.withLessTraffic(async () => {
+      await this.ways.checkCode()
+      await this.ways.checkCommits(await checkStatus(this.servers, this.applications))
+      await checkDoctor(this.servers, this.applications)
+      this.servers.checkProjectsAreHidden()
+      await this.ports.check()
+    })
+  }
+
+  /** Checks what `judge` only samples. */
+  async judgeThoroughly(): Promise<void> {
+    await this.withLessTraffic(async () => {
+      for (const application of this.applications) await checkUploads(application, this.trafficOf(application))
+      await this.ports.check({ isThorough: true })
+    })
   }
 
   async stop(): Promise<void> {
     this.ways[Symbol.dispose]()
     await Promise.all([...this.traffic.values()].map((traffic) => traffic.stop()))
+  }
+
+  /** For checks that change nothing. The requests would take more CPU time than they do. */
+  private async withLessTraffic(check: () => Promise<void>): Promise<void> {
+    for (const traffic of this.traffic.values()) traffic.isSlow = true
+    try {
+      await check()
+    } finally {
+      for (const traffic of this.traffic.values()) traffic.isSlow = false
+    }
   }
 }

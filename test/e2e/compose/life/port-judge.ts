@@ -56,7 +56,7 @@ export class PortJudge {
         .map(async (view) => {
           const asksAll = view === chosen || (isThorough && view.side !== 'neighbour')
           await this.checkTcp(view, ports, asksAll ? allPorts : likely)
-          if (view.side !== 'neighbour') await this.checkUdp(view, likely)
+          if (view.side !== 'neighbour') await this.checkUdp(view, ports, likely)
         })
       // No scan may outlive a failure.
       for (const scan of await Promise.allSettled(scans)) if (scan.status === 'rejected') throw scan.reason
@@ -84,9 +84,10 @@ export class PortJudge {
   }
 
   /** skepd has some UDP sockets only for a moment, so a difference must last. */
-  private async checkUdp(view: View, likely: readonly number[]): Promise<void> {
+  private async checkUdp(view: View, listed: readonly OpenPort[], likely: readonly number[]): Promise<void> {
+    let attempts = 0
     const agrees = async (): Promise<true> => {
-      const expected = expectedIn(view, portsOf(await this.fetchReport(), view.host), 'udp')
+      const expected = expectedIn(view, attempts++ === 0 ? listed : portsOf(await this.fetchReport(), view.host), 'udp')
       assert.deepEqual(await scanUdp(view, sorted([...likely, ...expected])), expected)
       return true
     }

@@ -90,7 +90,7 @@ export function defineRow(
       await life.judge()
     })
 
-  it('has only the listed ports open, of all that there are', () => life.ports.check({ isThorough: true }))
+  it('has every upload, and only the listed ports open, of all that there are', () => life.judgeThoroughly())
 
   it('finds a planted rule that opens a port which doctor does not list', async () => {
     const { first } = servers
