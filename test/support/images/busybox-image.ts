@@ -185,6 +185,11 @@ function filesLayer(files: NonNullable<ImageRecipe['files']>): Buffer {
   return tarOf(...layer)
 }
 
-function sha256(data: Buffer): string {
-  return createHash('sha256').update(data).digest('hex')
+const hashes = new WeakMap<Buffer, string>()
+
+/** Hashes each layer once, although its image and its archive name it several times. */
+export function sha256(data: Buffer): string {
+  const hash = hashes.get(data) ?? createHash('sha256').update(data).digest('hex')
+  hashes.set(data, hash)
+  return hash
 }

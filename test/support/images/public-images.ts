@@ -2,13 +2,15 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
 import { withPort } from '../../lab/lab-host.js'
-import { busyboxArchive, type ImageRecipe } from './busybox-image.js'
+import type { ImageRecipe } from './busybox-image.js'
 import { eventually } from '../eventually.js'
 import { filesWithLibraries } from '../engine/host-files.js'
 import { tunnelImage } from '../http/lab-cdn.js'
+import { LabClient } from '../http/lab-client.js'
 import { nginxImage } from './nginx-image.js'
 import { publicPostgres, publicPostgres18 } from './public-postgres.js'
 import { registryProgram } from '../registries/registry-process.js'
+import { uploadImage } from '../registries/upload-image.js'
 
 /** The images of Docker Hub that the manual names, made of the same programs from this machine's packages. */
 const publicImages: Record<string, (name: string) => ImageRecipe | Promise<ImageRecipe>> = {
@@ -68,21 +70,14 @@ export async function startMirror(lab: Lab): Promise<string> {
   return mirror
 }
 
-/** Starts the lab's daemons with a mirror that has the images that `text` names. No host has an image afterwards. */
+/** Starts the lab's daemons with a mirror that has the images that `text` names. */
 export async function startWithPublicImages(lab: Lab, text: string): Promise<void> {
-  const [mirror] = await Promise.all([startMirror(lab), ...lab.hosts.map((host) => host.startDaemon(mirrorFlags(lab)))])
-
-  const images: ImageRecipe[] = []
-  for (const [name, recipe] of Object.entries(publicImages)) {
-    // The label gives each tag its own digest.
-    if (text.includes(name))
-      images.push({ ...(await recipe(`${mirror}/${name.includes('/') ? '' : 'library/'}${name}`)), labels: { name } })
-  }
-  if (images.length === 0) return
-  const archive = join(lab.folder, 'public-images.tar')
-  writeFileSync(archive, await busyboxArchive(images))
-  const first = lab.host(1)
-  await first.skep('load', '-q', '-i', archive)
-  for (const { name } of images) await first.skep('push', '-q', name)
-  await first.skep('image', 'prune', '--all', '--force')
+  const [address] = await Promise.all([
+    startMirror(lab),
+    ...lab.hosts.map((host) => host.startDaemon(mirrorFlags(lab))),
+  ])
+  using mirror = new LabClient(lab.outside, `http://${address}`, { address: lab.outside.publicAddress })
+  // The label gives each tag its own digest.
+  for (const [name, recipe] of Object.entries(publicImages))
+    if (text.includes(name)) await uploadImage(mirror, { ...(await recipe(name)), labels: { name } })
 }

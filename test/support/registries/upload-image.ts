@@ -1,16 +1,15 @@
-import { createHash } from 'node:crypto'
 import type { LabClient } from '../http/lab-client.js'
-import { assembleImage, type ImageRecipe } from '../images/busybox-image.js'
+import { assembleImage, sha256, type ImageRecipe } from '../images/busybox-image.js'
 
 /**
  * Puts an image into a mirror of Docker Hub. Its layers are not compressed, which saves most of the CPU time of a push
  * and of each pull.
  */
 export async function uploadImage(mirror: LabClient, recipe: ImageRecipe): Promise<void> {
-  const [repository, tag] = recipe.name.split(':')
-  const path = `/v2/library/${repository}`
+  const [repository = '', tag = 'latest'] = recipe.name.split(':')
+  const path = `/v2/${repository.includes('/') ? '' : 'library/'}${repository}`
   const uploadBlob = async (mediaType: string, body: Buffer): Promise<object> => {
-    const digest = `sha256:${createHash('sha256').update(body).digest('hex')}`
+    const digest = `sha256:${sha256(body)}`
     const { headers } = await mirror.expect(202, `${path}/blobs/uploads/`, { method: 'POST' })
     await mirror.expect(201, `${headers.location}&digest=${digest}`, { method: 'PUT', body })
     return { mediaType, digest, size: body.length }
