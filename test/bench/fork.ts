@@ -60,7 +60,11 @@ class Shop implements AsyncDisposable {
 
   constructor(private readonly lab: Lab) {
     this.host = lab.host(1)
-    this.load = new Pgbench(lab.outside, { address: this.host.ipv4, port })
+    this.load = new Pgbench(
+      lab.outside,
+      { address: this.host.ipv4, port },
+      { transactionsPerSecond: 100, writeEveryMs: 20 },
+    )
   }
 
   /** Returns the size of the database's volume in megabytes. */

@@ -20,7 +20,7 @@ while :; do
   then echo "stored $HOSTNAME-$n"
   else echo failed $said
   fi >> /answers/$NODE
-  usleep 200000
+  usleep 600000
 done`
 
 /** Each test goes on with the swarm and the rows of the one before. */
@@ -127,8 +127,8 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
     for (const host of lab.hosts) {
       const isLeader = host === (await leaderOf(lab, host))
       await host.stop()
-      // 30 rows take more than 6 s: a silent node is down after 3 s, and after 5 s under a new leader.
-      await moreRows(lab.hosts, host === home || isLeader ? 30 : 2)
+      // 11 rows take more than 6 s: a silent node is down after 3 s, and after 5 s under a new leader.
+      await moreRows(lab.hosts, host === home || isLeader ? 11 : 2)
       const asked = lab.host((host.n % 3) + 1)
       assert.equal((await nodes(asked)).find(({ hostname }) => hostname === host.name)?.status, 'Disconnected')
       await host.startDaemon()

@@ -15,7 +15,15 @@ export interface Acknowledged {
   atMs: number
 }
 
-const writeEveryMs = 20
+interface Pace {
+  /** Of pgbench. */
+  transactionsPerSecond: number
+  /** The pause of the writer. */
+  writeEveryMs: number
+}
+
+/** It changes the database's files all the time, and leaves most of the CPU time to the daemons. */
+const lightPace: Pace = { transactionsPerSecond: 25, writeEveryMs: 50 }
 /** Each attempt starts a program, and the server may be away for a minute. */
 const reconnectAfterMs = 500
 
@@ -34,6 +42,7 @@ export class Pgbench implements AsyncDisposable {
   constructor(
     private readonly client: LabHost,
     { address, port }: { address: string; port: number },
+    private readonly pace = lightPace,
   ) {
     // A host that loses power does not close its connections.
     const limits = 'connect_timeout=3 tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1'
@@ -130,8 +139,8 @@ export class Pgbench implements AsyncDisposable {
 
   /** Runs until the connection breaks. */
   private async runPgbench(signal: AbortSignal): Promise<void> {
-    // Without -n, each run would empty the history. The rate leaves CPU time for the daemons.
-    const child = this.spawn('pgbench', ['-n', '-c', '2', '-R', '100', '-T', '86400'])
+    // Without -n, each run would empty the history.
+    const child = this.spawn('pgbench', ['-n', '-c', '2', '-R', String(this.pace.transactionsPerSecond), '-T', '86400'])
     // SIGALRM is how pgbench learns that its time is over, so it still prints its report.
     const end = (): void => void child.kill('SIGALRM')
     signal.addEventListener('abort', end)
@@ -154,7 +163,7 @@ export class Pgbench implements AsyncDisposable {
     insert()
     for await (const line of createInterface({ input: child.stdout ?? assert.fail('psql has no output') })) {
       this.acknowledged.push({ id: Number(line), atMs: Date.now() })
-      setTimeout(insert, writeEveryMs)
+      setTimeout(insert, this.pace.writeEveryMs)
     }
     await closed
     signal.removeEventListener('abort', end)

@@ -9,7 +9,7 @@ import { filesWithLibraries } from '../engine/host-files.js'
 import type { Acknowledged } from '../data/pgbench.js'
 
 const accounts = 20_000
-const writeEveryMs = 20
+const writeEveryMs = 50
 
 /**
  * An image with the MariaDB of this machine's package, with its data in `/data` and no passwords. The small buffer pool

@@ -47,9 +47,12 @@ export function postgresImage(name: string): ImageRecipe {
     },
     healthcheck: {
       Test: ['CMD', `${programs}/pg_isready`, '-q', '-h', '127.0.0.1'],
-      Interval: 1_000_000_000,
-      Timeout: 10_000_000_000,
-      Retries: 60,
+      // Each check starts a process in the container, so it is frequent only until the server is up.
+      StartPeriod: 60e9,
+      StartInterval: 1e9,
+      Interval: 5e9,
+      Timeout: 10e9,
+      Retries: 12,
     },
   }
 }
