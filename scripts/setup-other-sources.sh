@@ -7,8 +7,9 @@ cd "$(dirname "$0")/.."
 
 say() { printf '==> %s\n' "$*"; }
 
-# The proxy's tests also run with the HAProxy of Debian 13, and with that of Debian's unstable release.
-if command -v apt-get >/dev/null 2>&1 && [ "$(id -u)" = 0 ]; then
+from_debian() {
+  command -v apt-get >/dev/null 2>&1 && [ "$(id -u)" = 0 ] || return 0
+  # The proxy's tests also run with the HAProxy of Debian 13, and with that of Debian's unstable release.
   for pair in trixie:haproxy-3.0 sid:haproxy-newest; do
     [ ! -x ".cache/${pair#*:}/bin/haproxy" ] || continue
     say "unpacking the HAProxy of Debian ${pair%:*} into .cache/${pair#*:}"
@@ -24,7 +25,10 @@ if command -v apt-get >/dev/null 2>&1 && [ "$(id -u)" = 0 ]; then
   fi
   # The images on which examples/shop and examples/wordpress run in the lab.
   bash scripts/fetch-application-images.sh .cache/application-images || say "they could not be unpacked"
-fi
+}
+# Beside the other sources, because each spends much of its time waiting for the network.
+from_debian &
+debian=$!
 
 # from_conda_forge DIRECTORY PROGRAM PACKAGE...
 from_conda_forge() {
@@ -62,3 +66,5 @@ if [ ! -x .cache/pebble/bin/pebble ] && command -v go >/dev/null 2>&1; then
   GOBIN="$PWD/.cache/pebble/bin" go install github.com/letsencrypt/pebble/v2/cmd/pebble@v2.10.3 ||
     say "it could not be built: the tests use Debian's"
 fi
+
+wait $debian

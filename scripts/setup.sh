@@ -198,13 +198,13 @@ if [ $with_test = 1 ] && [ "$(id -u)" = 0 ] && ! command -v docker >/dev/null 2>
   fi
 fi
 
-if [ $with_long = 1 ] || [ $with_bench = 1 ]; then bash scripts/setup-other-sources.sh "${orchestrators[@]}"; fi
-
-# The images are made while npm installs and builds.
-if [ $with_demo = 1 ]; then
-  bash scripts/fetch-application-images.sh .cache/application-images python postgres redis &
-  images_job=$!
-fi
+# This runs while npm installs and builds.
+{
+  if [ $with_long = 1 ] || [ $with_bench = 1 ]; then bash scripts/setup-other-sources.sh "${orchestrators[@]}"; fi
+  [ $with_demo = 0 ] || bash scripts/fetch-application-images.sh .cache/application-images python postgres redis ||
+    fail "cannot make the demo's images. Check that this machine reaches a Debian mirror, by default deb.debian.org"
+} &
+downloads=$!
 
 if [ ! -e node_modules/.package-lock.json ] || ! cmp -s package-lock.json .cache/package-lock.installed 2>/dev/null; then
   say "installing npm packages: up to a minute"
@@ -218,6 +218,4 @@ fi
 
 node scripts/ensure-built.mjs
 
-if [ $with_demo = 1 ]; then
-  wait $images_job || fail "cannot make the demo's images. Check that this machine reaches a Debian mirror, by default deb.debian.org"
-fi
+wait $downloads
