@@ -75,8 +75,13 @@ progress.end()
 
 const hasFailed = results.some(({ failures }) => failures.length > 0)
 // The sweep has a process of its own, because Ctrl-C also ends the esbuild with which this one loads modules.
-if ((hasFailed || stop.signal.aborted) && process.getuid?.() === 0)
-  spawnSync(process.execPath, ['--import', 'tsx', 'test/runner/sweep-main.ts'], { cwd: root, stdio: 'inherit' })
+if ((hasFailed || stop.signal.aborted) && process.getuid?.() === 0) {
+  const suites = new Set(jobs.flatMap((job) => ('suite' in job ? job.suite.name : [])))
+  spawnSync(process.execPath, ['--import', 'tsx', 'test/runner/sweep-main.ts', ...suites], {
+    cwd: root,
+    stdio: 'inherit',
+  })
+}
 writeResults(results)
 if (records) {
   const existing = knownNames.flatMap(listJobs)
