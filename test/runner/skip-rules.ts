@@ -38,6 +38,13 @@ export const skipRules: SkipRule[] = [
     tests: ['test/e2e/clients/release.', 'test/e2e/clients/client-package.', 'test/unit/git-install.'],
     inputs: ['scripts', 'examples/systemd', 'src/client/config', 'src/model/hosts/host-programs.json', '.gitignore'],
   },
+  // The tutorial's test takes the product through the same story each time.
+  { subject: 'the demo', tests: ['test/e2e/manual/demo.'], inputs: ['examples', 'src/cli', 'src/compose', 'test/lab'] },
+  {
+    subject: 'the comparison with docker compose',
+    tests: ['test/e2e/compose/compose-check.'],
+    inputs: ['test/compose-check', 'src/cli', 'src/compose'],
+  },
   {
     subject: 'the proxy',
     tests: [...otherHaproxys],
@@ -89,6 +96,7 @@ export const skipRules: SkipRule[] = [
       'test/e2e/hosts/downgrade.',
       'test/e2e/hosts/skipped-release.',
       'test/e2e/hosts/copies-across-releases.',
+      'test/e2e/hosts/older-commands.',
     ],
     inputs: [
       'proto',
