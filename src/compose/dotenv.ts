@@ -25,14 +25,15 @@ const escaped: Readonly<Record<string, string>> = {
 export type Warn = (sentence: string) => void
 
 const warningsMax = 10
+const moreWarnings = `more values lose the name after a "$". Correct these ${warningsMax} to see the others`
 
-/** Passes each sentence on once, and only the first few. A file may be read for many services. */
+/** Passes each sentence on once, because a file may be read for many services. After a few, it says only that there are more. */
 export function warnOnce(warn: Warn): Warn {
   const said = new Set<string>()
   return (sentence) => {
-    if (said.size >= warningsMax || said.has(sentence)) return
+    if (said.size > warningsMax || said.has(sentence)) return
     said.add(sentence)
-    warn(sentence)
+    warn(said.size > warningsMax ? moreWarnings : sentence)
   }
 }
 

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { parseEnvFile } from '#compose/dotenv.js'
+import { parseEnvFile, warnOnce } from '#compose/dotenv.js'
 import { interpolate, variablesOf } from '#compose/interpolate.js'
 
 const values = new Map([
@@ -97,6 +97,18 @@ EMPTY=`
     assert.throws(() => parsed('X=1\n\nA B=2'), /^StatusError: a\.env:3: key cannot contain a space: "A B"/)
     assert.throws(() => parsed('X=1\n%=2'), /a\.env:2: unexpected character "%" in variable name/)
     assert.throws(() => parsed('# c\nX="1\n'), /a\.env:2: the quote of X is not closed/)
+  })
+
+  it('says that more values are cut short than it names', () => {
+    const warningsFor = (count: number): string[] => {
+      const said: string[] = []
+      const text = Array.from({ length: count }, (_, i) => `P${i}=my$hunter2`).join('\n')
+      const warn = warnOnce((sentence) => said.push(sentence))
+      parseEnvFile(text, 'a.env', () => undefined, new Map(), warn)
+      return said
+    }
+    assert.equal(warningsFor(10).length, 10)
+    assert.match(warningsFor(20).slice(10).join('\n'), /^more values lose .*$/)
   })
 
   it('is read in a time that grows with its length', () => {
