@@ -1,5 +1,5 @@
 import { invalid, messageOf } from '#base/errors.js'
-import { interpolate, limitedLookup, type Lookup } from './interpolate.js'
+import { FormatError, interpolate, limitedLookup, type Lookup } from './interpolate.js'
 
 const space = '[\\t\\v\\f\\r \\u0085\\u00a0]'
 /** One at a time: a pattern that repeats this group overflows the stack on a file with many comments. */
@@ -24,6 +24,7 @@ const escaped: Readonly<Record<string, string>> = {
 
 export type Warn = (sentence: string) => void
 
+const dollarRemedy = 'If you mean a dollar sign, put the value in single quotes'
 const warningsMax = 10
 const moreWarnings = `more values lose the name after a "$". Correct these ${warningsMax} to see the others`
 
@@ -100,14 +101,19 @@ export function parseEnvFile(
         interpolate(value, valueOf, () => warn?.(describeDroppedText(key, file))),
       )
     } catch (thrown) {
-      throw errorAt(start, messageOf(thrown))
+      throw errorAt(start, thrown instanceof FormatError ? describeBadFormat(key) : messageOf(thrown))
     }
   }
 }
 
 /** It does not name the missing variable, because that may be the rest of a password. */
 function describeDroppedText(key: string, file: string): string {
-  return `${key} in ${file} loses the name after its "$", because no such variable is set. If you mean a dollar sign, put the value in single quotes`
+  return `${key} in ${file} loses the name after its "$", because no such variable is set. ${dollarRemedy}`
+}
+
+/** It does not show the value, which may be a password. */
+function describeBadFormat(key: string): string {
+  return `invalid interpolation format: ${key} has a "\${" that begins no variable. ${dollarRemedy}`
 }
 
 /** Converts a file whose first line ends with CR alone. In any other file, a CR within a value is a part of it. */

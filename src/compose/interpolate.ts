@@ -1,4 +1,4 @@
-import { invalid } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 
 /** The value of a variable, or undefined if it is not set. */
 export type Lookup = (name: string) => string | undefined
@@ -10,6 +10,13 @@ const operatorAtStart = /:?[-?+]/y
 
 /** A variable that doubles on each line gets there within 20 lines. */
 const insertedCharactersMax = 16 * 1024 * 1024
+
+/** A `${` begins no variable. The message has the whole text, as Compose's does. */
+export class FormatError extends StatusError {
+  constructor(text: string) {
+    super('invalid', `invalid interpolation format.\nYou may need to escape any $ with another $.\n${text}`)
+  }
+}
 
 /** A lookup for one file. It throws `invalid` once the values that it has returned are too long together. */
 export function limitedLookup(lookup: Lookup): Lookup {
@@ -65,16 +72,14 @@ function expandBraces(
   onMissing: (name: string) => void,
   depth: number,
 ): { value: string; end: number } {
-  const formatError = (): Error =>
-    invalid(`invalid interpolation format.\nYou may need to escape any $ with another $.\n${text}`)
   const name = match(nameAtStart, text, start + 2)
   const afterName = start + 2 + name.length
-  if (name === '') throw formatError()
+  if (name === '') throw new FormatError(text)
   if (text[afterName] === '}') return { value: valueOf(name, lookup, onMissing), end: afterName + 1 }
   const operator = match(operatorAtStart, text, afterName)
   const operandStart = afterName + operator.length
   const close = closingBrace(text, operandStart)
-  if (operator === '' || close < 0) throw formatError()
+  if (operator === '' || close < 0) throw new FormatError(text)
   const operand = (): string => interpolate(text.slice(operandStart, close), lookup, onMissing, depth + 1)
   const value = lookup(name)
   const isSet = operator.startsWith(':') ? value !== undefined && value !== '' : value !== undefined

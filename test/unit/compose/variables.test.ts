@@ -99,6 +99,10 @@ EMPTY=`
     assert.throws(() => parsed('# c\nX="1\n'), /a\.env:2: the quote of X is not closed/)
   })
 
+  it('is refused without showing a password that has a dollar sign before a brace', () => {
+    assert.throws(() => parsed('X=1\nPASSWORD=my${hunter2'), /a\.env:2: (?![^]*hunter2).*PASSWORD .*single quotes$/)
+  })
+
   it('says that more values are cut short than it names', () => {
     const warningsFor = (count: number): string[] => {
       const said: string[] = []
