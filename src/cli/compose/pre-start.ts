@@ -1,3 +1,4 @@
+import { warnOnce } from '#compose/dotenv.js'
 import type { Project } from '#compose/project.js'
 import { withServiceFiles } from '#compose/service-files.js'
 import type { PreStart, Service } from '#compose/specification.js'
@@ -45,7 +46,8 @@ async function runOne(
   containerOf: (service: string) => string,
 ): Promise<void> {
   const { per_replica: _, ...given } = hook
-  const settings = withServiceFiles(given, project.environment)
+  const warn = warnOnce((sentence) => stderr.write(`WARNING: ${sentence}\n`))
+  const settings = withServiceFiles(given, project.environment, undefined, warn)
   const own: Service = { ...settings, image: settings.image ?? imageName(project, name, service), restart: 'no' }
   const wanted = containerRequest({
     project,

@@ -232,6 +232,15 @@ echo '{"type": "rawsetenv", "message": "REGION=eu"}'`,
     )
   })
 
+  it("warns of a value that a dollar sign cuts short in a hook's env file", async () => {
+    folder.write({
+      'compose.yml': 'services:\n  web: {image: web, pre_start: [{command: migrate, env_file: hook.env}]}\n',
+      'hook.env': 'A=my$hunter2\n',
+    })
+    const { stderr } = await run('up -d', empty)
+    assert.match(stderr, /^WARNING: A in .*hook\.env loses /m)
+  })
+
   it('warns once of each value that a dollar sign cuts short, in any env file', async () => {
     folder.write({
       'compose.yml': 'include: [db/db.yml]\nservices:\n  web: {image: web, env_file: [web.env, web.env]}\n',
