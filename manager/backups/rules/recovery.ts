@@ -51,8 +51,7 @@ export function waitForRecovery(tx: ReadTx, task: Task): Failure | undefined {
     .map((volume) => tx.get('volumeLocation', volumeLocationId(volume, service.spec.name))?.restore)
     .find((pending) => pending?.remedy)
   if (obstacle?.remedy) return { kind: 'waiting', detail: obstacle.status, remedy: obstacle.remedy }
-  if (stack || bindsAwaitedPath(tx, recovery, task))
-    return { kind: 'waiting', detail: 'waits for the recovery of the swarm', awaits: 'turn' }
+  if (stack || bindsAwaitedPath(tx, recovery, task)) return waitForTurn(tx, recovery)
   const lost = recovery.lostData.find(
     ({ serviceName, source }) => serviceName === service.spec.name && dataOf(task).some((one) => one.source === source),
   )
@@ -63,6 +62,14 @@ export function waitForRecovery(tx: ReadTx, task: Task): Failure | undefined {
       remedy: adviseFor(task, lost),
     }
   )
+}
+
+function waitForTurn(tx: ReadTx, recovery: SwarmRecovery): Failure {
+  const wait = { kind: 'waiting', detail: 'waits for the recovery of the swarm', awaits: 'turn' } as const
+  if (!isRecoveryPaused(tx, recovery)) return wait
+  // By its id, because a lost node may have the same name.
+  const remedy = `Once the surviving workers have joined, run "skep node update --availability active ${recovery.nodeId}"`
+  return { ...wait, detail: `${wait.detail}, which is paused`, remedy }
 }
 
 /** A task that only reads another stack's directory would find it missing, and would keep that stack from restoring it. */

@@ -136,7 +136,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
   }
 
   /** The node `new` takes the place of `n1` and `n2`. */
-  async function restoreSwarm({ hasRecoveryFile = true } = {}): Promise<string[]> {
+  async function restoreSwarm({ hasRecoveryFile = true, isPaused = false } = {}): Promise<string[]> {
     await manager.stop()
     await manager.clock.advance(1_000)
     for (const id of ['n1', 'n2']) manager.agent.silent.add(id)
@@ -154,7 +154,8 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
         managerStatus: { raftId: 1, address: '', leader: true, reachability: 'reachable' },
       })
       const description = { ...must(node.description, 'it has one'), engineVersion: currentRelease }
-      tx.create('node', { ...node, description, spec: { ...node.spec, role: 'manager' } })
+      const availability = isPaused ? 'pause' : 'active'
+      tx.create('node', { ...node, description, spec: { ...node.spec, role: 'manager', availability } })
       return restoreSteps.flatMap((step) =>
         step(tx, { nodeId: 'new', nowMs, backupTimeMs: nowMs, ids: manager.ids, recovery }),
       )
@@ -247,6 +248,16 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     await bringBack('n2')
     await settle(30_000)
     assert.deepEqual([stateOf('shop'), listStates()], ['app:1 on n2', ['shop running']])
+  })
+
+  it('say how a paused recovery goes on', async () => {
+    await deploy('shop')
+    await backUp('shop')
+    await restoreSwarm({ isPaused: true })
+    await settle()
+    await followAdvice(terminalOf(manager, control), stateOf('shop'), 'rules/recovery.ts: node update --availability')
+    await settle(30_000)
+    assert.deepEqual(listStates(), ['shop running'])
   })
 
   it('name the hosts that may still have newer data, but not one that has returned', async () => {
