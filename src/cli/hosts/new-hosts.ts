@@ -2,6 +2,7 @@ import { isIP } from 'node:net'
 import { invalid } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
 import type { EngineApi } from '#client/engine.js'
+import type { Node } from '#model/engine-api/swarm.js'
 import { isAtLeast } from '#model/release.js'
 import type { Context } from '../context.js'
 import { logInToEach, warn, type Faults } from './faults.js'
@@ -26,6 +27,15 @@ export function describeLeaving({ info }: HostFacts): string {
   return info?.Swarm?.ControlAvailable
     ? 'run "skep swarm leave --force" there, which deletes its copy of that swarm\'s state'
     : 'run "skep swarm leave" there'
+}
+
+/**
+ * Throws `invalid` for a manager that has survived a recovery. It follows its own state, so it would never become ready.
+ * Only the nodes from a swarm's backup are down without an address.
+ */
+export function refuseFormerManager(facts: HostFacts, { Status: status }: Node): void {
+  if (facts.info?.Swarm?.ControlAvailable && status?.State === 'down' && !status.Addr)
+    throw invalid(`it still manages the swarm from before the restore: ${describeLeaving(facts)}. Its volumes stay`)
 }
 
 /** Logs in to the hosts, and adds what keeps skepd from running there. Those that cannot be reached are left out. */

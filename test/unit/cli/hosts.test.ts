@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream'
 import { unavailable } from '#base/errors.js'
 import { parseFacts } from '#cli/hosts/host-facts.js'
 import { listInstallFaults, listInstallWarnings } from '#cli/hosts/install-checks.js'
-import { resolveAddress, splitPort } from '#cli/hosts/new-hosts.js'
+import { refuseFormerManager, resolveAddress, splitPort } from '#cli/hosts/new-hosts.js'
 import { listAddresses } from '#cli/hosts/node-hosts.js'
 import { keepsQuorumWithout, listRegressions, waitForHost } from '#cli/hosts/one-at-a-time.js'
 import { listTakenPorts, predictPorts } from '#cli/hosts/ports.js'
@@ -84,6 +84,17 @@ describe('the checks of a host', () => {
       const { Cluster, Probe } = predictPorts(facts, 4790, true)
       assert.deepEqual([`0.0.0.0:${Cluster}`, Probe], [chosen.listenAddress, chosen.probePort])
     }
+  })
+
+  it('refuse a manager that has survived a recovery, but not a worker, or a manager that is only down', () => {
+    const check = (ControlAvailable: boolean, address: { Addr?: string }) => () =>
+      refuseFormerManager(
+        { ...parseFacts(''), info: { Swarm: { ControlAvailable } } },
+        { Status: { State: 'down', ...address } },
+      )
+    assert.throws(check(true, {}), /before the restore: run "skep swarm leave --force" there/)
+    assert.doesNotThrow(check(false, {}))
+    assert.doesNotThrow(check(true, { Addr: '192.0.2.1' }))
   })
 
   it('name ports that another program or Docker has', () => {

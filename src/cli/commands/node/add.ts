@@ -13,6 +13,7 @@ import {
   finishNode,
   describeLeaving,
   isInSwarm,
+  refuseFormerManager,
   resolveAddress,
   splitPort,
   warnOfForeignAddress,
@@ -150,6 +151,7 @@ async function checkHost(
   if (isInSwarm(facts)) {
     const node = swarm.nodes.find(({ ID }) => ID === id)
     if (!node) throw invalid(`it is a node of another swarm, or was removed from this one: ${describeLeaving(facts)}`)
+    refuseFormerManager(facts, node)
     if (node.Spec?.Role !== swarm.role)
       throw invalid(
         `it is a ${node.Spec?.Role} of this swarm: change that with "skep node ${common.isManager ? 'promote' : 'demote'} ${nameOf(node)}"`,
