@@ -207,7 +207,11 @@ export const describeMove = (move: VolumeMoveJson): string => describeMoveInPart
 export function describeMoveInParts(move: VolumeMoveJson): string[] {
   if (move.Phase === 'done' && move.Takeover) {
     const { AsOf, LostSeconds } = move.Takeover
-    const text = `${moveName(move)} has lost up to ${durationAtMost(LostSeconds)} of writes, those after ${AsOf}. ${move.SourceName} has not yet turned its data into an old copy`
+    // A host that has joined again may have gone on with its own volume, and then has lost nothing.
+    const text =
+      move.SourceName === move.TargetName
+        ? `the new node ${move.TargetName} has taken over ${move.Volumes.join(', ')} from a former node with that name, with the data of ${AsOf}. If the former node wrote to it later, those writes are missing`
+        : `${moveName(move)} has lost up to ${durationAtMost(LostSeconds)} of writes, those after ${AsOf}. ${move.SourceName} has not yet turned its data into an old copy`
     return move.Error === '' ? [text] : [text, move.Error]
   }
   if (move.Phase === 'failed') return [`${moveName(move)} has failed, and ${describeUnmovedData(move)}`, move.Error]
