@@ -67,7 +67,10 @@ function nodeFaults(
   }
   // The nodes from a swarm's backup have no address, and do not know the new managers.
   if (status.state === 'down' && status.address === '') {
-    const remedy = `Run "skep swarm join MANAGER" there. If the host is gone, run "skep node rm ${referenceTo(node, nodes)}".`
+    const removal = `run "skep node rm ${referenceTo(node, nodes)}"`
+    const remedy = nodes.some((other) => other.status.state === 'ready' && nodeName(other) === name)
+      ? `If the new node ${name} is the same host, or the former host is gone, ${removal}.`
+      : `Run "skep swarm join MANAGER" there. If the host is gone, ${removal}.`
     return [fault('node-down', 'problem', `${name} is down.`, { remedy })]
   }
   if (isDeadHost(node)) {

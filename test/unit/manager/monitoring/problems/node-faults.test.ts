@@ -72,6 +72,12 @@ describe('the comparison of hosts', () => {
     assert.ok(all.includes('problem nodes: b is down.'))
   })
 
+  it("advises only the removal of a backup's node whose name a ready node has", () => {
+    const former = { ...node('a', { state: 'down', address: '' }), id: 'former' } as Node
+    const [fault] = faultsBetweenHosts([node('a'), former], new Map([answer('a', 0)]))
+    assert.match(fault?.remedy ?? '', /^If the new node a is the same host.* "skep node rm former"\.$/)
+  })
+
   it('says when the loss of one more manager ends the quorum, except of a single one', () => {
     const isAtRisk = (count: number, lost: number): boolean =>
       found(Array.from({ length: count }, (_, at) => node(`m${at}`, {}, at < lost ? 'unreachable' : 'reachable'))).some(
