@@ -14,10 +14,18 @@ export function suggestCopies(tx: ReadTx, nodeId: string, volume: string): strin
     .join('')
 }
 
-/** The sentences of `suggestCopies`, without full stops. `lead` begins the first. */
+interface Suggestion {
+  text: string
+  /** The moment of the copy's data. */
+  momentMs: number
+}
+
+/** The sentences of `suggestCopies`, without full stops. The newest copy comes first, and `lead` begins its sentence. */
 export function listCopyWays(tx: ReadTx, nodeId: string, volume: string, lead = 'Or run'): string[] {
-  const commands = [suggestStandbyPromotion(tx, nodeId, volume), suggestRestore(tx, nodeId, volume)].filter(Boolean)
-  const ways = commands.map((command, at) => `${at === 0 ? lead : 'Or run'} ${command}`)
+  const ways = [suggestStandbyPromotion(tx, nodeId, volume), suggestRestore(tx, nodeId, volume)]
+    .filter((suggestion) => suggestion !== undefined)
+    .sort((a, b) => b.momentMs - a.momentMs)
+    .map(({ text }, at) => `${at === 0 ? lead : 'Or run'} ${text}`)
   return ways.length === 0 ? [] : [...ways, `"skep volume copies ${volume}" lists all copies`]
 }
 
@@ -29,22 +37,24 @@ export function backupRecordsOf(tx: ReadTx, nodeId: string, volume: string): Bac
     .sort((a, b) => (b.last?.timeMs ?? 0) - (a.last?.timeMs ?? 0))
 }
 
-function suggestRestore(tx: ReadTx, nodeId: string, volume: string): string {
+function suggestRestore(tx: ReadTx, nodeId: string, volume: string): Suggestion | undefined {
   const last = backupRecordsOf(tx, nodeId, volume)[0]?.last
-  if (!last || findLostBackups(tx)(last)) return ''
+  if (!last || findLostBackups(tx)(last)) return undefined
   const node = tx.get('node', nodeId)
   const isUsable = node?.status.state === NodeState.ready && !hasFailedDisk(node)
   const command = isUsable ? `"skep volume restore ${volume}"` : commandToRestoreElsewhere(volume)
-  return `${command} to use the backup of ${new Date(last.timeMs).toISOString()}, which loses the later writes`
+  const text = `${command} to use the backup of ${new Date(last.timeMs).toISOString()}, which loses the later writes`
+  return { text, momentMs: last.timeMs }
 }
 
-function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): string {
+function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): Suggestion | undefined {
   const standby = tx.standbysOfVolume(volume).find(({ primaryId }) => primaryId === nodeId)
   const copy = standby && goodCopyOf(standby)
-  if (!copy || !tx.get('node', copy.nodeId)) return ''
+  if (!copy || !tx.get('node', copy.nodeId)) return undefined
   const node = tx.get('node', nodeId)
   // A node's record changes when it is found down, and perhaps later.
   const seconds = node?.status.state === NodeState.down ? Math.ceil((node.meta.updatedAtMs - copy.momentMs) / 1000) : 0
   const loss = node && seconds > 0 ? ` (${durationAtMost(seconds)}, or more if ${nodeName(node)} is only cut off)` : ''
-  return `"skep volume promote ${volume}" to fail over to the standby copy on ${copy.nodeName}, which loses the writes after ${new Date(copy.momentMs).toISOString()}${loss}`
+  const text = `"skep volume promote ${volume}" to fail over to the standby copy on ${copy.nodeName}, which loses the writes after ${new Date(copy.momentMs).toISOString()}${loss}`
+  return { text, momentMs: copy.momentMs }
 }

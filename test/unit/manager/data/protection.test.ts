@@ -19,6 +19,20 @@ describe("the protection of a service's volume", () => {
     return protectionFaults(store.view(), clock.nowMs()).map(({ code, subject }) => `${code} ${subject.name}`)
   }
 
+  it('is advised with the newest copy first', async () => {
+    const { manager, control } = standby.swarm
+    await standby.swarm.deploy('db', withLabels(twoCopies))
+    await standby.pass(5_000)
+    const { momentMs } = standby.record.last ?? assert.fail('there is no standby copy')
+    const adviseWithBackup = async (timeMs: number): Promise<string> => {
+      const last = { repository: 's3:https://s3.test/b', secret: 's', series: 'a', id: `b${timeMs}`, timeMs }
+      await control.recordBackup({ nodeId: 'n1', volume: 'data', last })
+      return suggestCopies(manager.store.view(), 'n1', 'data')
+    }
+    assert.match(await adviseWithBackup(momentMs - 1_000), /volume promote.*volume restore/)
+    assert.match(await adviseWithBackup(momentMs + 1_000), /volume restore.*volume promote/)
+  })
+
   it('is the newest copy that would outlive its host', async () => {
     const { manager, control } = standby.swarm
     const lossWith = async (place: 'disk' | 'share' | 'missing'): Promise<string> => {
