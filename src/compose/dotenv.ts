@@ -53,6 +53,7 @@ export function parseEnvFile(
   const text = withLineFeeds(saved)
   const valueOf = limitedLookup((name) => lookup(name) ?? into.get(name))
   let at = 0
+  let lastQuoted: { key: string; end: number } | undefined
   const take = (pattern: RegExp): RegExpExecArray | null => {
     pattern.lastIndex = at
     const found = pattern.exec(text)
@@ -69,8 +70,13 @@ export function parseEnvFile(
     const [, name = '', sign = ''] = take(nameAndSign) ?? []
     const key = name.trimEnd()
     const strange = /[^\p{L}\p{N}_.[\]\s-]/u.exec(key)
-    if (key === '' || strange)
-      throw errorAt(start, `unexpected character ${JSON.stringify(strange?.[0] ?? sign)} in variable name`)
+    if (key === '' || strange) {
+      const hint =
+        lastQuoted?.end === start
+          ? `. The value of ${lastQuoted.key} ends at its second quote: put a backslash before a quote inside it`
+          : ''
+      throw errorAt(start, `unexpected character ${JSON.stringify(strange?.[0] ?? sign)} in variable name${hint}`)
+    }
     if (/\s/.test(key)) throw errorAt(start, `key cannot contain a space: ${JSON.stringify(key)}`)
     if (sign !== '=' && sign !== ':') {
       const value = lookup(key)
@@ -84,6 +90,7 @@ export function parseEnvFile(
       if (end < 0) throw errorAt(start, `the quote of ${key} is not closed`)
       value = text.slice(at + 1, end).replaceAll(`\\${quote}`, quote)
       at = end + 1
+      lastQuoted = { key, end: at }
       if (quote === "'") {
         into.set(key, value)
         continue

@@ -96,6 +96,8 @@ EMPTY=`
   it('is refused with the line of a mistake', () => {
     assert.throws(() => parsed('X=1\n\nA B=2'), /^StatusError: a\.env:3: key cannot contain a space: "A B"/)
     assert.throws(() => parsed('X=1\n%=2'), /a\.env:2: unexpected character "%" in variable name/)
+    assert.throws(() => parsed("X='it's'"), /a\.env:1: unexpected character "'" .* X ends at its second quote/)
+    assert.deepEqual(parsed("X='it\\'s'"), { X: "it's" })
     assert.throws(() => parsed('# c\nX="1\n'), /a\.env:2: the quote of X is not closed/)
   })
 
