@@ -44,14 +44,17 @@ function chooseSteps(wanted: string, network: LabNetwork): StepName[] {
 export function defineRow(
   suite: Mocha.Suite,
   network: LabNetwork,
-  usual: { seed: string } | { shortRow: StepName[] },
+  usual: { seed: string; without: StepName[] } | { shortRow: StepName[] },
 ): { readonly servers: Servers; readonly life: Life } {
   suite.timeout(900_000)
   // Each step builds on those before it.
   suite.bail(true)
   const wanted = process.env['LIFE']
   const isShort = wanted === undefined && 'shortRow' in usual
-  const chosen = chooseSteps(wanted ?? ('seed' in usual ? usual.seed : usual.shortRow.join()), network)
+  const leftOut = wanted === undefined && 'without' in usual ? usual.without : []
+  const chosen = chooseSteps(wanted ?? ('seed' in usual ? usual.seed : usual.shortRow.join()), network).filter(
+    (name) => !leftOut.includes(name),
+  )
   let servers: Servers
   let life: Life
 
