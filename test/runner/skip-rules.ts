@@ -55,6 +55,12 @@ export const skipRules: SkipRule[] = [
     tests: ['newest-node'],
     inputs: ['src/api', 'src/base', 'src/client', 'src/sys', 'test/runner/suites.ts'],
   },
+  // They repeat tests that run each time, with old versions of Node.js and other programs.
+  {
+    subject: 'the source',
+    tests: ['lowest-node', 'lowest-versions'],
+    inputs: ['src', 'agent', 'manager', 'scripts', 'test/runner/suites.ts'],
+  },
   {
     subject: 'the migration',
     tests: ['test/e2e/migration/'],
