@@ -27,7 +27,9 @@ export class Life {
     this.shop = new Shop(servers, 'shop')
     this.pushed = new Shop(servers, 'pushed')
     this.ways = new Ways(servers, this.shop, isShort ? undefined : this.pushed)
-    this.ports = new PortJudge(servers)
+    // A scan through the VPN costs too much, and the short rows leave the ordinary network to the long one.
+    const { network } = servers.lab
+    this.ports = new PortJudge(servers, network === 'ipv6' || (network === 'ordinary' && !isShort))
     this.blog = new Blog(servers)
   }
 
