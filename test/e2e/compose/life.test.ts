@@ -5,15 +5,9 @@ import { must } from '#base/assert.js'
 import { checkRows, checkUploads, checkVersions } from './life/judge.js'
 import { defineRow } from './life/row.js'
 import { checkRouteState, checkStatus } from './life/status-judge.js'
-import type { StepName } from './life/steps.js'
 
 /** In its order, versions are deployed before and after the drain and the power cut. */
 const fixedSeed = '195469'
-/**
- * The rows on the other networks have the first two. The others are parts of shop-crash-with-schema and blog-bound-file.
- * With `LIFE` set to a seed, the row has them too.
- */
-const repeatedSteps: StepName[] = ['shop-update', 'large-files', 'shop-crash', 'blog-rollback']
 
 /**
  * examples/shop and examples/wordpress live through a row of steps, each under a visitor and a writer. Their owner runs
@@ -22,7 +16,7 @@ const repeatedSteps: StepName[] = ['shop-update', 'large-files', 'shop-crash', '
  * must agree, and a scan must find the listed ports. Each commit of the shop is deployed in two ways, which must agree too.
  */
 describe('the life of a Django shop and a WordPress blog', function () {
-  const lived = defineRow(this, 'ordinary', { seed: fixedSeed, without: repeatedSteps })
+  const lived = defineRow(this, 'ordinary', { seed: fixedSeed })
 
   describe('with a planted fault', () => {
     it('finds an acknowledged upload that has vanished', async () => {

@@ -9,7 +9,7 @@ import { nginxImage } from '../../support/images/nginx-image.js'
 import { ask, Load, netnsOf, virtualIp } from './network-support.js'
 import { converged, nodes, printLogs, running, startSwarm } from '../../lab/swarm.js'
 
-const leastAnswers = 3_000
+const leastAnswers = 5_000
 /** Longer than the managers need to give up a host's tasks. */
 const cutOffMs = 30_000
 
@@ -72,7 +72,10 @@ describe('requests while a swarm moves', function () {
     // The container on this host is not moved during the whole test.
     const inside = (await netnsOf(second, 'shell.')) ?? ''
     for (const host of lab.hosts.slice(0, 3)) {
-      load.add('virtual IP', inside, vip, 80).add(`port on ${host.name}`, lab.outside.netns, host.ipv4, 8080)
+      load
+        .add('virtual IP', inside, vip, 80)
+        .add(`port on ${host.name}`, lab.outside.netns, host.ipv4, 8080)
+        .add(`port on ${host.name}`, lab.outside.netns, host.ipv4, 8080)
     }
     remote.cutOff()
     cutOffAtMs = performance.now()

@@ -36,9 +36,10 @@ export async function checkRows(application: Application, traffic: Traffic): Pro
   assert.deepEqual(lost, [], `${application.name} has lost the rows ${lost.join()}`)
 }
 
-export async function checkUploads(application: Application, { uploads }: Pick<Traffic, 'uploads'>): Promise<void> {
+export async function checkUploads(application: Application, traffic: Traffic): Promise<void> {
   const lost: string[] = []
-  for (const { path, content } of uploads) if ((await application.browser.send(path)).body !== content) lost.push(path)
+  for (const { path, content } of traffic.uploads)
+    if ((await application.browser.send(path)).body !== content) lost.push(path)
   assert.deepEqual(lost, [], `${application.name} has lost the uploads ${lost.join()}`)
 }
 

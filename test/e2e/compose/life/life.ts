@@ -27,9 +27,7 @@ export class Life {
     this.shop = new Shop(servers, 'shop')
     this.pushed = new Shop(servers, 'pushed')
     this.ways = new Ways(servers, this.shop, isShort ? undefined : this.pushed)
-    // A scan through the VPN costs too much, and the short rows leave the ordinary network to the long one.
-    const { network } = servers.lab
-    this.ports = new PortJudge(servers, network === 'ipv6' || (network === 'ordinary' && !isShort))
+    this.ports = new PortJudge(servers)
     this.blog = new Blog(servers)
   }
 
@@ -61,7 +59,7 @@ export class Life {
         const traffic = this.trafficOf(application)
         await checkVersions(application)
         await checkRows(application, traffic)
-        await checkUploads(application, { uploads: traffic.sampleUploads() })
+        await checkUploads(application, traffic)
         await checkRequests(application, traffic)
       }),
     )
@@ -74,20 +72,12 @@ export class Life {
     })
   }
 
-  /** Checks what `judge` only samples. */
-  async judgeThoroughly(): Promise<void> {
-    await this.withLessTraffic(async () => {
-      for (const application of this.applications) await checkUploads(application, this.trafficOf(application))
-      await this.ports.check({ isThorough: true })
-    })
-  }
-
   async stop(): Promise<void> {
     this.ways[Symbol.dispose]()
     await Promise.all([...this.traffic.values()].map((traffic) => traffic.stop()))
   }
 
-  /** For checks that change nothing. The requests would take more CPU time than they do. */
+  /** Slows the visitors and writers during a check, because their requests cost more CPU time than the check itself. */
   private async withLessTraffic(check: () => Promise<void>): Promise<void> {
     for (const traffic of this.traffic.values()) traffic.isSlow = true
     try {

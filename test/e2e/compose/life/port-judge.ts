@@ -30,11 +30,7 @@ const describeView = ({ host, source, target }: View): string => `${host.name} a
 export class PortJudge {
   private checks = 0
 
-  /** Without `asksInTurn`, only the thorough check asks for all ports. */
-  constructor(
-    private readonly servers: Servers,
-    private readonly asksInTurn: boolean,
-  ) {}
+  constructor(private readonly servers: Servers) {}
 
   async fetchReport(): Promise<OpenPortsReport> {
     const { code, stdout, stderr } = await this.servers.first.trySkep('doctor', '--ports', '--format', 'json')
@@ -48,7 +44,8 @@ export class PortJudge {
     const { hosts } = this.servers
     const listed = await this.fetchReport()
     const views = (await Promise.all(hosts.map((host) => this.listViews(host)))).flat()
-    const inTurn = this.asksInTurn ? views.filter(({ side }) => side === 'public') : []
+    // With a VPN, the thorough check at the end takes all the time that there is.
+    const inTurn = this.servers.lab.network === 'vpn' ? [] : views.filter(({ side }) => side === 'public')
     const chosen = inTurn[this.checks++ % inTurn.length]
     for (const host of hosts) {
       const ports = portsOf(listed, host)

@@ -44,17 +44,14 @@ function chooseSteps(wanted: string, network: LabNetwork): StepName[] {
 export function defineRow(
   suite: Mocha.Suite,
   network: LabNetwork,
-  usual: { seed: string; without: StepName[] } | { shortRow: StepName[] },
+  usual: { seed: string } | { shortRow: StepName[] },
 ): { readonly servers: Servers; readonly life: Life } {
   suite.timeout(900_000)
   // Each step builds on those before it.
   suite.bail(true)
   const wanted = process.env['LIFE']
   const isShort = wanted === undefined && 'shortRow' in usual
-  const leftOut = wanted === undefined && 'without' in usual ? usual.without : []
-  const chosen = chooseSteps(wanted ?? ('seed' in usual ? usual.seed : usual.shortRow.join()), network).filter(
-    (name) => !leftOut.includes(name),
-  )
+  const chosen = chooseSteps(wanted ?? ('seed' in usual ? usual.seed : usual.shortRow.join()), network)
   let servers: Servers
   let life: Life
 
@@ -93,7 +90,7 @@ export function defineRow(
       await life.judge()
     })
 
-  it('has every upload, and only the listed ports open, of all that there are', () => life.judgeThoroughly())
+  it('has only the listed ports open, of all that there are', () => life.ports.check({ isThorough: true }))
 
   it('finds a planted rule that opens a port which doctor does not list', async () => {
     const { first } = servers

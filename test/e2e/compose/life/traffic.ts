@@ -26,10 +26,8 @@ export interface Write {
   endedMs: number
 }
 
-/** Slow traffic has one request in place of so many. */
+/** While the traffic is slow, the pauses between requests are this many times as long. */
 const slowFactor = 8
-/** A sample has one in so many of the older uploads. */
-const sampleFactor = 20
 
 /** A visitor and a writer of one site. They remember what the site has acknowledged, and which requests failed. */
 export class Traffic {
@@ -37,8 +35,6 @@ export class Traffic {
   private acknowledged: (Write & { upload?: Upload })[] = []
   private readonly failures: FailedRequest[] = []
   private attempts = 0
-  /** For each sample so far, the uploads that there were. */
-  private readonly uploadsAtSamples: Set<Upload>[] = []
   /** When each began its last request that succeeded. */
   private readonly succeededAtMs = { visitor: 0, writer: 0 }
   private isStopped = false
@@ -65,17 +61,6 @@ export class Traffic {
 
   get uploads(): Upload[] {
     return this.acknowledged.flatMap(({ upload }) => upload ?? [])
-  }
-
-  /**
-   * The uploads of the last two steps, and other older ones each time. Fetching all after each step would take a time
-   * that grows with the square of the row's.
-   */
-  sampleUploads(): Upload[] {
-    const { uploads } = this
-    const older = this.uploadsAtSamples.at(-2)
-    const turn = this.uploadsAtSamples.push(new Set(uploads))
-    return uploads.filter((upload, at) => !older?.has(upload) || (at + turn) % sampleFactor === 0)
   }
 
   /** No later check expects these writes. */
