@@ -16,13 +16,13 @@ export interface Acknowledged {
 }
 
 interface Pace {
-  /** Of pgbench. */
+  /** The rate at which pgbench starts transactions. */
   transactionsPerSecond: number
-  /** The pause of the writer. */
+  /** How long the writer waits after each acknowledged row. */
   writeEveryMs: number
 }
 
-/** It changes the database's files all the time, and leaves most of the CPU time to the daemons. */
+/** This load keeps changing the files of the database, and leaves most of the CPU time to the daemons. */
 const lightPace: Pace = { transactionsPerSecond: 25, writeEveryMs: 50 }
 /** Each attempt starts a program, and the server may be away for a minute. */
 const reconnectAfterMs = 500
