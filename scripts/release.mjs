@@ -1,6 +1,7 @@
 // Runs all tests, then writes the packages with their SBOMs and SHA256SUMS into dist/release-<version>.
 //   npm run release             for amd64 and arm64
 //   npm run release -- amd64    for one of them
+// After an interruption or a failure, it goes on with the test files that have not passed with the same source.
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -18,6 +19,8 @@ const env = {
   // A test whose program is missing fails, instead of being skipped.
   SKEP_REQUIRE_PROGRAMS: '1',
 }
+/** A pass with short disturbances does not count for a release with long ones. */
+const passesFile = `.cache/release/passes${process.env.TROUBLE_MINUTES ?? ''}.txt`
 
 /**
  * What git prints, or undefined if it fails.
@@ -79,7 +82,7 @@ try {
   const { download } = await import('./package/linux.mjs')
   // Before the tests, which take hours.
   for (const arch of wanted) download(work, arch)
-  npm('test', '--', 'all', 'host')
+  npm('test', '--', 'all', 'host', `--resume=${passesFile}`)
   refuse(findCloneFaults(commit))
   const out = join(root, `dist/release-${version}`)
   packInFreshClone(root, commit, out, wanted)

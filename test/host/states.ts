@@ -4,7 +4,7 @@ import { Guest, waitFor } from './guest.js'
 export const first = new Guest(1)
 export const second = new Guest(2)
 // Each run copies it from the first.
-after(() => second.removeDisk())
+process.once('exit', () => second.removeDisk())
 
 export const apt = 'DEBIAN_FRONTEND=noninteractive apt-get -y --no-install-recommends'
 export const serve =

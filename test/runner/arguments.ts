@@ -15,12 +15,14 @@ Suites: ${knownNames.join(' ')}
   --within SECONDS   End after this time, and fail the files that have not ended
   --continue         Add to the results of the last run
   --skip-unchanged   Skip the slow tests of test/runner/skip-rules.ts that have passed with the same inputs
+  --resume FILE      Note each pass in FILE, and run only the test files that have not passed with the same source
   --record           Write the files' times and those passes to test/runner/times.txt and passes.txt`
 
 export interface Arguments extends Selection {
   parallel: number | undefined
   withinSeconds: number | undefined
   continues: boolean
+  resumeFile: string | undefined
   records: boolean
   skipsUnchanged: boolean
 }
@@ -36,6 +38,7 @@ export function readArguments(args: string[]): Arguments {
         within: { type: 'string' },
         continue: { type: 'boolean' },
         'skip-unchanged': { type: 'boolean' },
+        resume: { type: 'string' },
         record: { type: 'boolean' },
         help: { type: 'boolean', short: 'h' },
       },
@@ -49,6 +52,7 @@ export function readArguments(args: string[]): Arguments {
       parallel: readCount('--parallel', values.parallel),
       withinSeconds: readCount('--within', values.within),
       continues: values.continue ?? false,
+      resumeFile: values.resume,
       records: values.record ?? false,
       skipsUnchanged: values['skip-unchanged'] ?? false,
     }

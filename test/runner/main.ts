@@ -9,6 +9,7 @@ import { Pool } from './pool.js'
 import { Progress } from './progress.js'
 import { formatSummary, hasPassed } from './result.js'
 import { clearResults, readResults, resultsFolder, writeResults } from './results-folder.js'
+import { Resumption } from './resumption.js'
 import { knownNames, listJobs, root } from './suites.js'
 import { longestFirst, recordTimes } from './times.js'
 
@@ -18,6 +19,7 @@ const {
   parallel,
   withinSeconds,
   continues,
+  resumeFile,
   records,
   skipsUnchanged,
 } = readArguments(process.argv.slice(2))
@@ -29,7 +31,12 @@ const results = continues ? readResults() : []
 clearResults({ keepsLogs: continues })
 
 const passes = records || skipsUnchanged ? new Passes(selected) : undefined
+const resumption = resumeFile === undefined ? undefined : new Resumption(selected, resumeFile, root)
+const earlierPasses = selected.flatMap((job) => resumption?.findPass(job) ?? [])
+if (earlierPasses.length > 0)
+  console.log(`${earlierPasses.length} files have passed in an earlier run. Remove ${resumeFile} to run them again.`)
 const jobs = selected.filter((job) => {
+  if (resumption?.findPass(job)) return false
   const skipped = skipsUnchanged ? passes?.skip(job) : undefined
   if (skipped) results.push(skipped)
   return !skipped
@@ -49,6 +56,7 @@ const pool: Pool = new Pool({
     if (result.isLeftOut && interruptedAtMs === undefined)
       result.failures.push(`not run to its end within the ${withinSeconds} s of this run`)
     results.push(result)
+    resumption?.record(result)
     progress.show(result, output)
   },
 })
@@ -82,12 +90,14 @@ if ((hasFailed || stop.signal.aborted) && process.getuid?.() === 0) {
     stdio: 'inherit',
   })
 }
-writeResults(results)
 if (records) {
   const existing = knownNames.flatMap(listJobs)
   recordTimes(results.filter(hasPassed), existing)
   passes?.record(results, existing)
 }
+// Only now, because they have no times to record.
+results.push(...earlierPasses)
+writeResults(results)
 if (interruptedAtMs === undefined) {
   console.log(formatSummary(results, omissions))
   process.exitCode = hasFailed ? 1 : 0

@@ -20,9 +20,9 @@ export interface PoolOptions {
   onResult(result: Result, output: string): void
 }
 
-const oneJobMaxMs = 6 * 3_600_000
+const emulatedJobMaxMs = 4 * 3_600_000
 const suiteOf = (job: Job): Suite | undefined => ('suite' in job ? job.suite : undefined)
-const isWholeSuite = (job: Job): boolean => suiteOf(job)?.isOneJob === true
+const emulates = (job: Job): boolean => suiteOf(job)?.emulates === true
 const computes = (job: Job): boolean => !('suite' in job) || job.suite.computes === true
 
 /** Runs jobs side by side, in processes that are used again for the next job of the same suite. */
@@ -58,7 +58,7 @@ export class Pool {
     const running = [...this.running.keys()]
     const computing = running.filter(computes).length
     const hasRoomFor = (job: Job): boolean =>
-      computes(job) ? computing < availableParallelism() : !(isWholeSuite(job) && running.some(isWholeSuite))
+      computes(job) ? computing < availableParallelism() : !(emulates(job) && running.some(emulates))
     const index = queue.findIndex(computing === 0 && queue.some(computes) ? computes : hasRoomFor)
     return index < 0 ? undefined : queue.splice(index, 1)[0]
   }
@@ -74,7 +74,7 @@ export class Pool {
     }
     this.running.set(job, worker)
     const started = performance.now()
-    const limitMs = isWholeSuite(job) ? oneJobMaxMs : jobMaxMs
+    const limitMs = emulates(job) ? emulatedJobMaxMs : jobMaxMs
     const limit = new AbortController()
     const timer = setTimeout(() => limit.abort(`not over after ${limitMs / 1000} s, in: ${worker.current}`), limitMs)
     const counts = await worker.run(job, anySignal(stop, limit.signal))
@@ -106,7 +106,7 @@ export class Pool {
     this.endings.push(
       worker.end().then((failure) => {
         if (failure !== undefined)
-          this.options.onResult({ ...emptyResult(name), failures: [failure] }, history.join('\n'))
+          this.options.onResult({ ...emptyResult(name), failures: [failure], suspects: history }, history.join('\n'))
       }),
     )
   }

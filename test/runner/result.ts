@@ -14,6 +14,8 @@ export interface Result extends Counts {
   skipReasons: string[]
   /** The run was stopped before the job had started or ended. */
   isLeftOut?: boolean
+  /** For the failure of a process, the names of the jobs that it has run. */
+  suspects?: string[]
 }
 
 export const noCounts: Counts = { passed: 0, skipped: 0, failures: [], cpuSeconds: 0 }

@@ -20,8 +20,8 @@ export interface Suite {
   /** The version of Node.js, if it is not the runner's. */
   nodeVersion?: string
   env?: NodeJS.ProcessEnv
-  /** All its files are one job, which may take hours. Two such jobs never run at once: their machines use the same ports. */
-  isOneJob?: boolean
+  /** Its files run machines in QEMU, and may take hours. Two such files never run at once: the machines use the same ports. */
+  emulates?: boolean
 }
 
 /** A program that counts as one test. */
@@ -89,8 +89,8 @@ const suites: Suite[] = [
     env: { PATH: pathWithDebian11('rsync', 'crun') },
   },
   { name: 'e2e', paths: ['test/e2e'], timeoutMs: 600_000, usualSeconds: 120, needsRoot: true, env: withCurrentDocker },
-  { name: 'host', paths: ['test/host'], timeoutMs: 60_000, usualSeconds: 5400, needsRoot: true, isOneJob: true },
-  { name: 'arm64', paths: ['test/arm64'], timeoutMs: 60_000, usualSeconds: 600, needsRoot: true, isOneJob: true },
+  { name: 'host', paths: ['test/host'], timeoutMs: 60_000, usualSeconds: 1200, needsRoot: true, emulates: true },
+  { name: 'arm64', paths: ['test/arm64'], timeoutMs: 60_000, usualSeconds: 600, needsRoot: true, emulates: true },
 ]
 
 const checks: CheckJob[] = [
@@ -108,7 +108,6 @@ export function listJobs(wanted: string): Job[] {
   if (check) return [check]
   const named = suites.find(({ name }) => name === wanted)
   const files = (named?.paths ?? [findPath(wanted)]).flatMap(listTestFiles)
-  if (named?.isOneJob) return [{ name: named.name, suite: named, files }]
   return files.map((file) => jobOfFile(file, named ?? findSuite(file)))
 }
 

@@ -31,6 +31,7 @@ describe('npm run release', function () {
   const at = (...path: string[]): string => join(directory, ...path)
   const read = (...path: string[]): string => readFileSync(at(...path), 'utf8')
   const out = `clone/dist/release-${currentRelease}`
+  const allSuites = 'all host --resume=.cache/release/passes5.txt 1\n'
   const git = (...words: string[]): Promise<string> =>
     execOk('git', ['-c', 'user.name=a', '-c', 'user.email=a@b', ...words], { cwd: at('clone') })
 
@@ -42,7 +43,14 @@ describe('npm run release', function () {
     writeFileSync(at('suites'), '')
     writeFileSync(at('test.sh'), `echo "$* $SKEP_REQUIRE_PROGRAMS$SKEP_DIST" >>../suites\n${during}\n`)
     const PATH = [process.env['PATH'], at('bin')].join(delimiter)
-    const env = { ...process.env, PATH, CI: 'true', SKEP_REQUIRE_PROGRAMS: '', SKEP_DIST: at('another-build') }
+    const env = {
+      ...process.env,
+      PATH,
+      CI: 'true',
+      TROUBLE_MINUTES: '5',
+      SKEP_REQUIRE_PROGRAMS: '',
+      SKEP_DIST: at('another-build'),
+    }
     const { code, stderr } = await exec('env', [...prefix, process.execPath, 'scripts/release.mjs', arch], {
       cwd: at('clone'),
       env,
@@ -80,7 +88,7 @@ describe('npm run release', function () {
     assertRefused(release('true', 'unshare', '--map-user=1000', '--map-group=1000'), /need root/))
 
   it('refuses changes that are not committed, also if they appear during the tests', async () => {
-    await assertRefused(release('touch stray'), /not committed.*\n\?\? stray/, 'all host 1\n')
+    await assertRefused(release('touch stray'), /not committed.*\n\?\? stray/, allSuites)
     await assertRefused(release(), /not committed.*\n\?\? stray/)
     rmSync(at('clone/stray'))
   })
@@ -92,7 +100,7 @@ describe('npm run release', function () {
     await git('tag', '-d', `v${currentRelease}`)
   })
 
-  it('stops if a test fails', () => assertRefused(release('false'), /"npm test -- all host" failed/, 'all host 1\n'))
+  it('stops if a test fails', () => assertRefused(release('false'), /"npm test -- all host .*" failed/, allSuites))
 
   describe('after the tests have passed', () => {
     const stray = 'not-in-the-commit'

@@ -7,6 +7,7 @@ import { basename, join } from 'node:path'
 import { exec } from '#sys/exec.js'
 import { root } from '#test/runner/suites.js'
 import { eventually } from '#test/support/eventually.js'
+import { skipBecause } from '#test/support/skip.js'
 
 describe('the test runner', function () {
   this.timeout(120_000)
@@ -142,6 +143,23 @@ describe('the test runner', function () {
     assert.match(summary, /at .*wrong\.test\.ts:2:/)
     assert.match(summary, /\n1 passed, 1 failed, 0 skipped\n$/)
     assert.ok(summary.length < 4_000, summary)
+  })
+
+  it('resumes a killed run with the files that have not passed, and counts all', async function () {
+    if (!existsSync(join(root, '.git'))) skipBecause(this, 'this is no clone, so nothing would be resumed')
+    const record = join(folder, 'passes.txt')
+    const runsOnce = `import { writeFileSync } from 'node:fs'
+      it('runs once', () => writeFileSync('${folder}/a', '', { flag: 'wx' }))`
+    const args = ['--parallel=1', `--resume=${record}`, file('a', runsOnce), file('b', meets('b', 'go'))]
+    const child = spawn(process.execPath, [...command, ...args], { env: environment() })
+    await waitForFile('b')
+    child.kill('SIGKILL')
+    await once(child, 'exit')
+    writeFileSync(join(folder, 'go'), '')
+    const { output, code } = await run(args)
+    assert.equal(code, 0, output)
+    assert.match(output, /^1 files have passed in an earlier run.*\nRunning 1 files/)
+    assert.match(output, /\n2 passed, 0 failed, 0 skipped\n$/)
   })
 
   it('runs files side by side, and records their times', async () => {

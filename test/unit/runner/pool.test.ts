@@ -28,7 +28,7 @@ describe("the test runner's pool", function () {
     const [amd64, arm64, other] = ['amd64', 'arm64', 'other'].map((name) => {
       const path = join(folder, `${name}.test.ts`)
       writeFileSync(path, "it('passes', () => undefined)")
-      const suite = { name, paths: [], timeoutMs: 60_000, usualSeconds: 1, isOneJob: name !== 'other' }
+      const suite = { name, paths: [], timeoutMs: 60_000, usualSeconds: 1, emulates: name !== 'other' }
       return { name, suite, files: [path] }
     })
     assert(amd64 && arm64 && other)

@@ -1,0 +1,51 @@
+// The record with which a run of many hours goes on after an interruption.
+import { createHash } from 'node:crypto'
+import { appendFileSync, mkdirSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { readIfPresent } from '#sys/files.js'
+import { Inputs } from './inputs.js'
+import { emptyResult, hasPassed, type Result } from './result.js'
+import type { Job } from './suites.js'
+
+/** The inputs of every test file. Of the tests' code, only the file itself and what it imports count. */
+const sharedInputs = ['.', ':!test/*.ts', ':!test/runner/*.txt']
+
+export class Resumption {
+  /** The hashes by the name of the job, taken before the run. A check has none, because it reads all code. */
+  private readonly current = new Map<string, string>()
+  /** The number of tests by the name of the job, if its last run has passed with the same inputs. */
+  private readonly passed = new Map<string, number>()
+
+  /** A line of the record has the hash of a job's inputs, the number of its tests or 0 for a failure, and its name. */
+  constructor(
+    jobs: Job[],
+    private readonly path: string,
+    root: string,
+  ) {
+    const inputs = new Inputs(root)
+    const shared = inputs.hash(sharedInputs, [])
+    for (const job of jobs) {
+      if (shared === undefined || !('files' in job)) continue
+      const own = inputs.hash(['package.json'], job.files)
+      this.current.set(job.name, createHash('sha256').update(`${shared} ${own}`).digest('hex').slice(0, 16))
+    }
+    for (const [, hash, tests, name = ''] of (readIfPresent(path) ?? '').matchAll(/^(\w{16}) (\d+) (.+)\n/gm))
+      if (hash === this.current.get(name)) this.passed.set(name, Number(tests))
+    mkdirSync(dirname(path), { recursive: true })
+  }
+
+  /** The result that stands for the job, if it need not run again. */
+  findPass({ name }: Job): Result | undefined {
+    const passed = this.passed.get(name)
+    return passed ? { ...emptyResult(name), passed } : undefined
+  }
+
+  /** Writes at once, because the run may be killed. A job that has skipped a test runs again. */
+  record(result: Result): void {
+    const tests = hasPassed(result) && result.skipped === 0 ? result.passed : 0
+    for (const name of result.suspects ?? [result.name]) {
+      const hash = this.current.get(name)
+      if (hash !== undefined) appendFileSync(this.path, `${hash} ${tests} ${name}\n`)
+    }
+  }
+}
