@@ -89,7 +89,15 @@ const suites: Suite[] = [
     env: { PATH: pathWithDebian11('rsync', 'crun') },
   },
   { name: 'e2e', paths: ['test/e2e'], timeoutMs: 600_000, usualSeconds: 120, needsRoot: true, env: withCurrentDocker },
-  { name: 'host', paths: ['test/host'], timeoutMs: 60_000, usualSeconds: 1200, needsRoot: true, emulates: true },
+  {
+    name: 'host',
+    // The two that cover most come first, so that a fault shows early.
+    paths: ['test/host/upgrade.test.ts', 'test/host/tutorial.test.ts', 'test/host'],
+    timeoutMs: 60_000,
+    usualSeconds: 1200,
+    needsRoot: true,
+    emulates: true,
+  },
   { name: 'arm64', paths: ['test/arm64'], timeoutMs: 60_000, usualSeconds: 600, needsRoot: true, emulates: true },
 ]
 
@@ -107,8 +115,8 @@ export function listJobs(wanted: string): Job[] {
   const check = checks.find(({ name }) => name === wanted)
   if (check) return [check]
   const named = suites.find(({ name }) => name === wanted)
-  const files = (named?.paths ?? [findPath(wanted)]).flatMap(listTestFiles)
-  return files.map((file) => jobOfFile(file, named ?? findSuite(file)))
+  const files = new Set((named?.paths ?? [findPath(wanted)]).flatMap(listTestFiles))
+  return [...files].map((file) => jobOfFile(file, named ?? findSuite(file)))
 }
 
 /** npm runs scripts in the root, and tells them where it was called. A path may be meant from either. */
