@@ -71,6 +71,14 @@ describe('moving from a Docker swarm of three hosts', function () {
     await eventually('the plan reaches all hosts', hasAllHosts, waiting)
   }
 
+  /** Why the shop does not serve, while only Docker runs it. */
+  async function printDockersSide(): Promise<void> {
+    console.log(await lab.outside.http(`http://${lab.host(1).ipv4}/cgi-bin/order?0`).catch(String))
+    for (const stack of ['proxy', 'shop']) console.log(await swarms.docker('stack', 'ps', '--no-trunc', stack))
+    for (const { n } of lab.hosts) console.log(readFileSync(swarms.engine(n).host.logPath, 'utf8').slice(-4000))
+    await printLogs(lab, 10)
+  }
+
   before(async function () {
     if (!(await findProgram('dockerd', process.env))) skipWithout(this, 'dockerd', 'run scripts/setup.sh --long')
     if (!existsSync(traefikProgram)) skipWithout(this, 'traefik', 'run scripts/setup.sh --long')
@@ -78,7 +86,10 @@ describe('moving from a Docker swarm of three hosts', function () {
     swarms = new TwoSwarms(lab)
     await swarms.start()
     shop = new Shop(swarms)
-    await shop.open()
+    await shop.open().catch(async (thrown: unknown) => {
+      await printDockersSide()
+      throw thrown
+    })
     await shop.hostOf('docker', 3).docker('volume', 'create', 'shop_data')
     await lab.host(1).runOk('mkdir', [join(folderOf('docker', 1, 'shop_state'), 'tree')])
     writeVariedTree(join(folderOf('docker', 1, 'shop_state'), 'tree'))
