@@ -75,7 +75,8 @@ describe('the main path of a cluster', function () {
         'db.3 (away) "its health check keeps failing"',
       )
       assert.equal(await db.skep('service', 'ls', '-f', 'name=db', '--format', '{{.Replicas}}'), '3/3 (2 away)')
-      await db.exec(2, 'touch /www/replica; killall httpd')
+      // killall fails if a child that answers a check ends first.
+      await db.exec(2, 'touch /www/replica; killall httpd || true')
       await db.exec(3, 'touch /www/alive')
       const silent = 'db.2 (away) "its traffic check gets no answer (port 80 refuses connections)"'
       await db.shows('db.1 (primary)', silent, 'db.3 (replica)')

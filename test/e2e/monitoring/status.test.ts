@@ -172,7 +172,8 @@ describe('skep status', function () {
   })
 
   it('finds the closed port of a running task, and tells it from maintenance', async () => {
-    await inShop('kill $(pidof httpd)')
+    // kill fails if a child that answers a request ends first.
+    await inShop('kill $(pidof httpd) || true')
     const closed = shopSites('does not answer: the port is closed')
     const { Findings } = await waitForSites(manager, 'shop', closed)
     // Once the task's host has noticed the closed port, its finding takes the place of the site's.
