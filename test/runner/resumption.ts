@@ -1,4 +1,5 @@
 // The record with which a run of many hours goes on after an interruption.
+import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { appendFileSync, mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -10,18 +11,29 @@ import type { Job } from './suites.js'
 /** The inputs of every test file. Of the tests' code, only the file itself and what it imports count. */
 const sharedInputs = ['.', ':!test/*.ts', ':!test/runner/*.txt']
 
+/** The commit, and the files that differ from it. */
+const describeClone = (cwd: string): string =>
+  spawnSync('git', ['--no-optional-locks', 'status', '--porcelain=v2', '--branch', '--no-ahead-behind'], {
+    cwd,
+    encoding: 'utf8',
+  }).stdout
+
 export class Resumption {
   /** The hashes by the name of the job, taken before the run. A check has none, because it reads all code. */
   private readonly current = new Map<string, string>()
   /** The number of tests by the name of the job, if its last run has passed with the same inputs. */
   private readonly passed = new Map<string, number>()
+  private readonly cloneAtStart: string
+  /** It stays set after a change is undone, because the workers keep the code that they have loaded. */
+  private hasChanged = false
 
   /** A line of the record has the hash of a job's inputs, the number of its tests or 0 for a failure, and its name. */
   constructor(
     jobs: Job[],
     private readonly path: string,
-    root: string,
+    private readonly root: string,
   ) {
+    this.cloneAtStart = describeClone(root)
     const inputs = new Inputs(root)
     const shared = inputs.hash(sharedInputs, [])
     for (const job of jobs) {
@@ -40,9 +52,10 @@ export class Resumption {
     return passed ? { ...emptyResult(name), passed } : undefined
   }
 
-  /** Writes at once, because the run may be killed. A job that has skipped a test runs again. */
+  /** Writes at once, because the run may be killed. A job runs again if it has skipped a test, or run on other files. */
   record(result: Result): void {
-    const tests = hasPassed(result) && result.skipped === 0 ? result.passed : 0
+    this.hasChanged ||= describeClone(this.root) !== this.cloneAtStart
+    const tests = hasPassed(result) && result.skipped === 0 && !this.hasChanged ? result.passed : 0
     for (const name of result.suspects ?? [result.name]) {
       const hash = this.current.get(name)
       if (hash !== undefined) appendFileSync(this.path, `${hash} ${tests} ${name}\n`)

@@ -55,6 +55,15 @@ describe('a run that is resumed', () => {
     }
   })
 
+  it('counts no pass after a change during the run, even if it is undone', () => {
+    const run = resume()
+    write('src/edited.ts')
+    run.record({ ...emptyResult('a'), passed: 3 })
+    rmSync(join(directory, 'src'), { recursive: true })
+    run.record({ ...emptyResult('b'), passed: 3 })
+    assert.deepEqual(listLeft(), ['a', 'b', 'lint'])
+  })
+
   it('repeats the files of a process that did not end', () => {
     record('their process', { failures: ['did not end'], suspects: ['a', 'b'] })
     assert.deepEqual(listLeft(), ['a', 'b', 'lint'])
