@@ -19,8 +19,6 @@ const env = {
   // A test whose program is missing fails, instead of being skipped.
   SKEP_REQUIRE_PROGRAMS: '1',
 }
-/** A pass with short disturbances does not count for a release with long ones. */
-const passesFile = `.cache/release/passes${process.env.TROUBLE_MINUTES ?? ''}.txt`
 
 /**
  * What git prints, or undefined if it fails.
@@ -82,7 +80,7 @@ try {
   const { download } = await import('./package/linux.mjs')
   // Before the tests, which take hours.
   for (const arch of wanted) download(work, arch)
-  npm('test', '--', 'all', 'host', `--resume=${passesFile}`)
+  npm('test', '--', 'all', 'host', '--resume=.cache/release/passes.txt')
   refuse(findCloneFaults(commit))
   const out = join(root, `dist/release-${version}`)
   packInFreshClone(root, commit, out, wanted)

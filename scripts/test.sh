@@ -4,7 +4,7 @@ set -uo pipefail
 export INIT_CWD=${INIT_CWD:-$PWD}
 cd "$(dirname "$0")/.."
 needs=(--test)
-case " $* " in *' all '* | *' long '* | *' haproxy-'* | *' lowest-versions '* | *[\ /]e2e[\ /]*) needs+=(--long) ;; esac
+case " $* " in *' all '* | *' gate '* | *' long '* | *' haproxy-'* | *' lowest-versions '* | *[\ /]e2e[\ /]*) needs+=(--long) ;; esac
 case " $* " in *[\ /]host[\ /]* | *[\ /]arm64[\ /]*) needs+=(--host) ;; esac
 . scripts/use-package-node.sh
 bash scripts/setup.sh "${needs[@]}" || exit 1

@@ -1,22 +1,23 @@
+import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { selectJobs, type Selection } from './selection.js'
-import { knownNames } from './suites.js'
+import { knownNames, root } from './suites.js'
 
 const usage = `Usage: npm test -- [OPTIONS] [GROUP | SUITE | FILE | DIRECTORY]...
 
 Groups:
   quick   Types, lint, format and the lightest unit tests
   short   The default: most unit tests and simulations, and the main path of each feature
+  gate    What CI runs: short, the other unit and kernel tests, the tutorial, an undo, a recovery and an upgrade
   long    What short leaves out
-  all     Every suite but host and arm64
+  all     The whole suite, but for host and arm64. It resumes, as with --resume .cache/passes.txt
 Suites: ${knownNames.join(' ')}
 
   --parallel N       Run N files at once
   --within SECONDS   End after this time, and fail the files that have not ended
-  --continue         Add to the results of the last run
-  --skip-unchanged   Skip the slow tests of test/runner/skip-rules.ts that have passed with the same inputs
+  --continue         Add to the results of the last run, and leave out the files that it has run
   --resume FILE      Note each pass in FILE, and run only the test files that have not passed with the same source
-  --record           Write the files' times and those passes to test/runner/times.txt and passes.txt`
+  --record           Write the files' times to test/runner/times.txt`
 
 export interface Arguments extends Selection {
   parallel: number | undefined
@@ -24,7 +25,6 @@ export interface Arguments extends Selection {
   continues: boolean
   resumeFile: string | undefined
   records: boolean
-  skipsUnchanged: boolean
 }
 
 /** Ends the process with the usage if an argument is wrong. */
@@ -37,7 +37,6 @@ export function readArguments(args: string[]): Arguments {
         parallel: { type: 'string' },
         within: { type: 'string' },
         continue: { type: 'boolean' },
-        'skip-unchanged': { type: 'boolean' },
         resume: { type: 'string' },
         record: { type: 'boolean' },
         help: { type: 'boolean', short: 'h' },
@@ -52,9 +51,8 @@ export function readArguments(args: string[]): Arguments {
       parallel: readCount('--parallel', values.parallel),
       withinSeconds: readCount('--within', values.within),
       continues: values.continue ?? false,
-      resumeFile: values.resume,
+      resumeFile: values.resume ?? (positionals.includes('all') ? join(root, '.cache/passes.txt') : undefined),
       records: values.record ?? false,
-      skipsUnchanged: values['skip-unchanged'] ?? false,
     }
   } catch (thrown) {
     console.error(`${(thrown as Error).message}\n\n${usage}`)

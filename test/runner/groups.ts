@@ -66,7 +66,6 @@ export const longFiles = [
   'unit/npm-package',
   'unit/runner/main',
   'unit/runner/pool',
-  'unit/runner/skip-rules',
   'unit/text-matches',
   'unit/wire/batches',
   'unit/wire/codec',
@@ -75,12 +74,25 @@ export const longFiles = [
   'unit/wire/multiplex',
   'unit/wire/peer',
   'unit/wire/tunnel',
+  'unit/workflows',
 ].map((name) => `test/${name}.test.ts`)
 
 function isShort(job: Job): boolean {
   if (!('suite' in job)) return everydayChecks.includes(job.name)
   if (job.suite.name === 'e2e') return job.files.some((file) => basename(file) === mainPathFile)
   return everydaySuites.includes(job.suite.name) && !job.files.some((file) => longFiles.includes(file))
+}
+
+/** One short real run each of the tutorial, an undo, a recovery and an upgrade. */
+export const gateLabs = ['manual/tutorial', 'backups/data-rollback', 'backups/recovery', 'hosts/upgrade'].map(
+  (name) => `test/e2e/${name}.test.ts`,
+)
+
+/** The gate is this fixed list, whatever a commit changes. The planted faults test the simulation, not the product. */
+function isInGate(job: Job): boolean {
+  if (!('suite' in job) || isShort(job)) return true
+  if (job.suite.name === 'e2e') return job.files.some((file) => gateLabs.includes(file))
+  return [...everydaySuites, 'kernel'].includes(job.suite.name) && !job.name.startsWith('test/sim/planted/')
 }
 
 const isLight = (job: Job): boolean => expectedSeconds(job) <= 8 && expectedCpuSeconds(job) <= 3
@@ -95,6 +107,7 @@ const listAll = (): Job[] => knownNames.filter((name) => !emulated.includes(name
 export const groups = {
   quick: (): Job[] => listAll().filter(isQuick),
   short: (): Job[] => listAll().filter(isShort),
+  gate: (): Job[] => listAll().filter(isInGate),
   long: (): Job[] => listAll().filter((job) => !isShort(job)),
   all: listAll,
 }

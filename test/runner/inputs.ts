@@ -30,7 +30,7 @@ export class Inputs {
   }
 
   /** Also the files that are not committed yet, but none that git ignores. */
-  list(paths: string[]): string[] | undefined {
+  private list(paths: string[]): string[] | undefined {
     const key = paths.join('\0')
     if (!this.listings.has(key)) {
       const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', ...paths]

@@ -4,13 +4,13 @@ import { availableParallelism, totalmem } from 'node:os'
 import { join, relative } from 'node:path'
 import { downloadNode } from '../../scripts/download-node.mjs'
 import { readArguments } from './arguments.js'
-import { Passes } from './passes.js'
-import { Pool } from './pool.js'
+import { Pool, type PoolOptions } from './pool.js'
 import { Progress } from './progress.js'
 import { formatSummary, hasPassed } from './result.js'
 import { clearResults, readResults, resultsFolder, writeResults } from './results-folder.js'
 import { Resumption } from './resumption.js'
-import { knownNames, listJobs, root } from './suites.js'
+import { runFailedAlone } from './second-run.js'
+import { knownNames, listJobs, needsRoot, root } from './suites.js'
 import { longestFirst, recordTimes } from './times.js'
 
 const {
@@ -21,7 +21,6 @@ const {
   continues,
   resumeFile,
   records,
-  skipsUnchanged,
 } = readArguments(process.argv.slice(2))
 /** Most files with daemons wait for half of their time. More than eight labs exceed default limits of the kernel. */
 const size = parallel ?? Math.min(2 * availableParallelism(), 8, Math.ceil(totalmem() / 2 ** 30 / 1.5))
@@ -30,27 +29,25 @@ const [jobMaxMs = 0, graceMs = 0] = (process.env['SKEP_SUITE_LIMITS_MS'] ?? '360
 const results = continues ? readResults() : []
 clearResults({ keepsLogs: continues })
 
-const passes = records || skipsUnchanged ? new Passes(selected) : undefined
-const resumption = resumeFile === undefined ? undefined : new Resumption(selected, resumeFile, root)
-const earlierPasses = selected.flatMap((job) => resumption?.findPass(job) ?? [])
+const resumption = resumeFile === undefined ? undefined : new Resumption(selected, resumeFile, root, process.env)
+const open = selected.filter((job) => !results.some(({ name }) => name === job.name))
+const earlierPasses = open.flatMap((job) => resumption?.findPass(job) ?? [])
 if (earlierPasses.length > 0)
   console.log(`${earlierPasses.length} files have passed in an earlier run. Remove ${resumeFile} to run them again.`)
-const jobs = selected.filter((job) => {
-  if (resumption?.findPass(job)) return false
-  const skipped = skipsUnchanged ? passes?.skip(job) : undefined
-  if (skipped) results.push(skipped)
-  return !skipped
-})
+const jobs = open.filter((job) => !resumption?.findPass(job))
 
 const stop = new AbortController()
 const progress = new Progress(jobs, () => pool.running)
-const pool: Pool = new Pool({
-  size,
+const settings: Omit<PoolOptions, 'size' | 'onResult'> = {
   logFolder: resultsFolder,
   jobMaxMs,
   graceMs,
   stop: stop.signal,
   findNode: (version) => (version ? downloadNode(join(root, '.cache'), version, process.arch) : process.execPath),
+}
+let pool: Pool = new Pool({
+  ...settings,
+  size,
   onResult: (result, output) => {
     // A run that leaves out tests has not passed.
     if (result.isLeftOut && interruptedAtMs === undefined)
@@ -74,6 +71,16 @@ process.on('SIGINT', interrupt).on('SIGTERM', interrupt).on('SIGHUP', interrupt)
 // Nobody reads the output any more, as after `npm test | head`.
 process.stdout.on('error', () => interruptedAtMs ?? interrupt())
 
+/** The sweep has a process of its own, because Ctrl-C also ends the esbuild with which this one loads modules. */
+function sweep(): void {
+  const suites = new Set(jobs.flatMap((job) => (needsRoot(job) && 'suite' in job ? job.suite.name : [])))
+  if (suites.size === 0) return
+  spawnSync(process.execPath, ['--import', 'tsx', 'test/runner/sweep-main.ts', ...suites], {
+    cwd: root,
+    stdio: 'inherit',
+  })
+}
+
 console.log(
   `Running ${jobs.length} files and checks, up to ${size} at once. Output and times: ${relative('.', resultsFolder)}`,
 )
@@ -82,19 +89,13 @@ await pool.run(longestFirst(jobs))
 progress.end()
 
 const hasFailed = results.some(({ failures }) => failures.length > 0)
-// The sweep has a process of its own, because Ctrl-C also ends the esbuild with which this one loads modules.
-if ((hasFailed || stop.signal.aborted) && process.getuid?.() === 0) {
-  const suites = new Set(jobs.flatMap((job) => ('suite' in job ? job.suite.name : [])))
-  spawnSync(process.execPath, ['--import', 'tsx', 'test/runner/sweep-main.ts', ...suites], {
-    cwd: root,
-    stdio: 'inherit',
-  })
+if (hasFailed || stop.signal.aborted) sweep()
+// The only job of a run has been alone already.
+if (hasFailed && jobs.length > 1 && !stop.signal.aborted) {
+  await runFailedAlone(jobs, results, (onResult) => (pool = new Pool({ ...settings, size: 1, onResult })))
+  sweep()
 }
-if (records) {
-  const existing = knownNames.flatMap(listJobs)
-  recordTimes(results.filter(hasPassed), existing)
-  passes?.record(results, existing)
-}
+if (records) recordTimes(results.filter(hasPassed), knownNames.flatMap(listJobs))
 // Only now, because they have no times to record.
 results.push(...earlierPasses)
 writeResults(results)

@@ -16,6 +16,13 @@ export interface Result extends Counts {
   isLeftOut?: boolean
   /** For the failure of a process, the names of the jobs that it has run. */
   suspects?: string[]
+  /** What a failed file did when it ran once more, alone. */
+  secondRun?: keyof typeof secondRunTexts
+}
+
+const secondRunTexts = {
+  passed: 'passed alone, so look for a race. It still counts as failed',
+  failed: 'failed alone too',
 }
 
 export const noCounts: Counts = { passed: 0, skipped: 0, failures: [], cpuSeconds: 0 }
@@ -49,6 +56,7 @@ export function formatSummary(results: Result[], omissions: string[]): string {
     block('left out', omissions),
     section('skipped', ({ name, skipReasons }) => skipReasons.map((reason) => `${name}: ${reason}`)),
     section('failed', ({ name, failures }) => failures.map((failure) => `${name}: ${failure}`)),
+    section('run once more', ({ name, secondRun }) => (secondRun ? [`${name}: ${secondRunTexts[secondRun]}`] : [])),
     `\n${formatCounts(results)}`,
   ].join('')
 }

@@ -11,6 +11,10 @@ import type { Job } from './suites.js'
 /** The inputs of every test file. Of the tests' code, only the file itself and what it imports count. */
 const sharedInputs = ['.', ':!test/*.ts', ':!test/runner/*.txt']
 
+/** A pass with short disturbances, or with other programs than those of this clone, does not count for a run without. */
+const describeSettings = (env: NodeJS.ProcessEnv): string =>
+  JSON.stringify(['TROUBLE_MINUTES', 'SKEP_DIST', 'SKEP_LAB_PLAIN'].map((name) => env[name]))
+
 /** The commit, and the files that differ from it. */
 const describeClone = (cwd: string): string =>
   spawnSync('git', ['--no-optional-locks', 'status', '--porcelain=v2', '--branch', '--no-ahead-behind'], {
@@ -32,6 +36,7 @@ export class Resumption {
     jobs: Job[],
     private readonly path: string,
     private readonly root: string,
+    env: NodeJS.ProcessEnv,
   ) {
     this.cloneAtStart = describeClone(root)
     const inputs = new Inputs(root)
@@ -39,7 +44,13 @@ export class Resumption {
     for (const job of jobs) {
       if (shared === undefined || !('files' in job)) continue
       const own = inputs.hash(['package.json'], job.files)
-      this.current.set(job.name, createHash('sha256').update(`${shared} ${own}`).digest('hex').slice(0, 16))
+      this.current.set(
+        job.name,
+        createHash('sha256')
+          .update(`${shared} ${own} ${describeSettings(env)}`)
+          .digest('hex')
+          .slice(0, 16),
+      )
     }
     for (const [, hash, tests, name = ''] of (readIfPresent(path) ?? '').matchAll(/^(\w{16}) (\d+) (.+)\n/gm))
       if (hash === this.current.get(name)) this.passed.set(name, Number(tests))

@@ -31,7 +31,7 @@ describe('npm run release', function () {
   const at = (...path: string[]): string => join(directory, ...path)
   const read = (...path: string[]): string => readFileSync(at(...path), 'utf8')
   const out = `clone/dist/release-${currentRelease}`
-  const allSuites = 'all host --resume=.cache/release/passes5.txt 1\n'
+  const allSuites = 'all host --resume=.cache/release/passes.txt 1\n'
   const git = (...words: string[]): Promise<string> =>
     execOk('git', ['-c', 'user.name=a', '-c', 'user.email=a@b', ...words], { cwd: at('clone') })
 

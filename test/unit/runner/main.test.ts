@@ -5,6 +5,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { exec } from '#sys/exec.js'
+import { readIfPresent } from '#sys/files.js'
 import { root } from '#test/runner/suites.js'
 import { eventually } from '#test/support/eventually.js'
 import { skipBecause } from '#test/support/skip.js'
@@ -135,14 +136,32 @@ describe('the test runner', function () {
     })
 
   it('repeats at the end why and where each test failed, also those of the run that it continues', async () => {
-    await run([file('wrong', "\nit('adds', () => { throw new Error('not 4\\n' + 'detail\\n'.repeat(1000)) })")])
-    const { output, code } = await run(['--continue', file('fine', fine)])
+    const wrong = file('wrong', "\nit('adds', () => { throw new Error('not 4\\n' + 'detail\\n'.repeat(1000)) })")
+    await run([wrong])
+    const { output, code } = await run(['--continue', wrong, file('fine', fine)])
     assert.equal(code, 1, output)
     const summary = output.slice(output.lastIndexOf('\nfailed:\n'))
     assert.match(summary, /wrong\.test\.ts: adds\n +Error: not 4\n +detail\n/)
     assert.match(summary, /at .*wrong\.test\.ts:2:/)
     assert.match(summary, /\n1 passed, 1 failed, 0 skipped\n$/)
     assert.ok(summary.length < 4_000, summary)
+  })
+
+  it('runs each failed file once more alone, says how that went, and counts it as failed either way', async () => {
+    const failsOnce = `import { existsSync, writeFileSync } from 'node:fs'
+      it('fails once', () => {
+        if (existsSync('${folder}/tried')) return
+        writeFileSync('${folder}/tried', '')
+        throw new Error('too early')
+      })`
+    const record = join(folder, 'passes.txt')
+    const files = [file('race', failsOnce), file('fault', "it('fails', () => { throw new Error('wrong') })")]
+    const { output, code } = await run([`--resume=${record}`, ...files])
+    assert.equal(code, 1, output)
+    assert.match(output, /race\.test\.ts: passed alone, so look for a race/)
+    assert.match(output, /fault\.test\.ts: failed alone too/)
+    assert.match(output, /\n0 passed, 2 failed, 0 skipped\n$/)
+    assert.doesNotMatch(readIfPresent(record) ?? '', /^\w+ [1-9]/m)
   })
 
   it('resumes a killed run with the files that have not passed, and counts all', async function () {
@@ -166,10 +185,7 @@ describe('the test runner', function () {
     const { output, code } = await run(['--parallel=2', file('a', meets('a', 'b')), file('b', meets('b', 'a'))])
     assert.equal(code, 0, output)
     assert.match(output, /\n2 passed, 0 failed, 0 skipped\n$/)
-    assert.match(
-      readFileSync(join(folder, 'results/times.txt'), 'utf8'),
-      /^ +\d+\.\d +\d+\.\d \w{4} \S+\/a\.test\.ts$/m,
-    )
+    assert.match(readFileSync(join(folder, 'results/times.txt'), 'utf8'), /^ +\d+\.\d +\d+\.\d \S+\/a\.test\.ts$/m)
   })
 
   it('fails the files for which the time did not suffice, started or not', async () => {

@@ -18,9 +18,9 @@ describe('a run that is resumed', () => {
     mkdirSync(dirname(join(directory, path)), { recursive: true })
     writeFileSync(join(directory, path), text)
   }
-  const resume = (): Resumption => new Resumption(jobs, join(directory, '.cache/passes.txt'), directory)
+  const resume = (env = {}): Resumption => new Resumption(jobs, join(directory, '.cache/passes.txt'), directory, env)
   const record = (name: string, result: Partial<Result>): void => resume().record({ ...emptyResult(name), ...result })
-  const listLeft = (): string[] => jobs.filter((job) => !resume().findPass(job)).map(({ name }) => name)
+  const listLeft = (env = {}): string[] => jobs.filter((job) => !resume(env).findPass(job)).map(({ name }) => name)
 
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), 'skep-resumption-'))
@@ -46,6 +46,9 @@ describe('a run that is resumed', () => {
       write(path)
       assert.deepEqual(listLeft(), ['a', 'lint'])
     })
+
+  it('repeats all with another length of the disturbances', () =>
+    assert.deepEqual(listLeft({ TROUBLE_MINUTES: '1' }), ['a', 'b', 'lint']))
 
   it('repeats a file that has failed, has skipped a test or was interrupted', () => {
     for (const result of [{ failures: ['one'] }, { skipped: 1 }, { isLeftOut: true }]) {

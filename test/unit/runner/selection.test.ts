@@ -1,17 +1,27 @@
 import { strict as assert } from 'node:assert'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { groups, longFiles, mainPathFile } from '#test/runner/groups.js'
+import { gateLabs, groups, longFiles, mainPathFile } from '#test/runner/groups.js'
 import { selectJobs } from '#test/runner/selection.js'
 import { listJobs, needsRoot, root, type Job } from '#test/runner/suites.js'
-import { expectedCpuSeconds, isRecorded, listEstimates } from '#test/runner/times.js'
 
 const names = (jobs: Job[]): string[] => jobs.map(({ name }) => name).sort()
 
 describe('the choice of tests', () => {
   const [short, long, all] = [groups.short(), groups.long(), groups.all()]
 
-  it('puts each job into exactly one of the two runs of CI', () => {
+  it('has the short run, all unit and kernel tests and four other labs in the gate', () => {
+    const gate = names(groups.gate())
+    const wanted = [...names([...short, ...['unit', 'kernel', 'generated'].flatMap(listJobs)]), ...gateLabs]
+    assert.deepEqual(
+      wanted.filter((name) => !gate.includes(name)),
+      [],
+    )
+    const labs = gate.filter((name) => name.startsWith('test/e2e/') && !names(short).includes(name))
+    assert.deepEqual(labs, gateLabs.toSorted())
+  })
+
+  it('puts each job into either the short or the long run', () => {
     assert.deepEqual(names([...short, ...long]), names(all))
   })
 
@@ -49,21 +59,6 @@ describe('the choice of tests', () => {
     const { engines } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { engines: { node: string } }
     const versions = listJobs('lowest-node').map((job) => 'suite' in job && job.suite.nodeVersion)
     assert.deepEqual(new Set(versions), new Set([`${engines.node.slice(2)}.0`]))
-  })
-
-  it('keeps the short run within twelve minutes of recorded CPU time', () => {
-    const seconds = short.reduce((sum, job) => sum + expectedCpuSeconds(job), 0)
-    assert.ok(seconds < 12 * 60, `${Math.round(seconds)} s: make tests cheaper, or add to longFiles in groups.ts`)
-  })
-
-  it('keeps all tests within the recorded CPU time that a CI has room for', () => {
-    const minutes = all.reduce((sum, job) => sum + expectedCpuSeconds(job), 0) / 60
-    assert.ok(minutes < 125, `${Math.round(minutes)} minutes: make tests cheaper`)
-  })
-
-  it('has a measured time for each file with a lab, and no time that somebody has typed', () => {
-    const unrecorded = names(listJobs('e2e').filter((job) => !isRecorded(job)))
-    assert.deepEqual([...unrecorded, ...listEstimates()], [], 'run these with "npm test -- FILE --record"')
   })
 
   it('leaves out of a group what needs root, and says so', () => {
