@@ -41,6 +41,8 @@ from_conda_forge() {
 from_conda_forge tools grype grype=0.110.0 trivy=0.70.0 cosign=3.0.4
 # Servers for S3 and sftp, and a current restic beside Debian's.
 from_conda_forge backup-tools rclone rclone=1.73.3 restic=0.18.1 openssh=10.5p1
+# The check of the workflows for GitHub, and of their scripts.
+from_conda_forge actionlint actionlint actionlint=1.7.12 shellcheck=0.11.0
 # A receiver of alerts.
 from_conda_forge alert-tools ntfy ntfy=2.21.0
 # A current docker client for the end-to-end tests. Without it they use the machine's, as the other suites do.

@@ -114,8 +114,11 @@ if [ $with_long = 1 ] && [ "${CI:-}" = true ]; then
   need systemd systemd-analyze
 fi
 if [ $with_long = 1 ] || [ $with_bench = 1 ]; then
-  need chromium chromium
-  need chromium-headless-shell chromium-headless-shell
+  # Ubuntu has Chromium only as a snap, which cannot enter the labs. There the tests use one that is in PATH.
+  if ! grep -qsE '^ID(_LIKE)?=.*ubuntu' /etc/os-release; then
+    need chromium chromium
+    need chromium-headless-shell chromium-headless-shell
+  fi
   need etcd-server etcd
   need etcd-client etcdctl
   need python3-etcd '/usr/lib/python3/dist-packages/etcd/__init__.py'

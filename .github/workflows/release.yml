@@ -29,8 +29,8 @@ jobs:
       - uses: ./.github/actions/prepare-runner
       - name: Test and pack
         working-directory: /opt/skep-ci
-        run: sudo env "PATH=$PATH" CI=true TROUBLE_MINUTES=1 npm run release
-      - uses: actions/upload-artifact@v4
+        run: sudo env -i HOME=/root LANG=C.UTF-8 "PATH=$PATH" CI=true TROUBLE_MINUTES=1 npm run release
+      - uses: actions/upload-artifact@v6
         with:
           name: release
           path: /opt/skep-ci/dist/release-*/*
@@ -45,7 +45,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with:
           name: release
       - name: Attach the files to the release

@@ -6,14 +6,15 @@ import { chromium, type Browser, type BrowserContext, type BrowserContextOptions
 import type { LabHost } from '../../lab/lab-host.js'
 import { startDashboard, type DashboardProcess } from './dashboard-process.js'
 
-/** Chromium without the browser's own user interface, which takes more CPU time than the pages. */
-const program = 'chromium-headless-shell'
+/** The first lacks the browser's own user interface, which takes more CPU time than the pages. Only Debian has it. */
+const programs = ['chromium-headless-shell', 'chromium']
 
 /** Headless Chromium that reaches only 127.0.0.1, the lab's host on which it runs, and the addresses of the names in `sites`. */
 export function launchBrowser(host?: LabHost, sites: Record<string, string> = {}): Promise<Browser> {
-  const candidates = (process.env['PATH'] ?? '').split(delimiter).map((directory) => join(directory, program))
+  const directories = (process.env['PATH'] ?? '').split(delimiter)
+  const candidates = programs.flatMap((program) => directories.map((directory) => join(directory, program)))
   const executablePath = candidates.find((path) => existsSync(path))
-  if (executablePath === undefined) throw new Error(`${program} is not installed: run scripts/setup.sh --long`)
+  if (executablePath === undefined) throw new Error('chromium is not in PATH: on Debian, run scripts/setup.sh --long')
   const known = Object.entries(sites).map(([name, address]) => `MAP ${name} ${address}, `)
   const rules = `--host-resolver-rules=${known.join('')}MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`
   if (!host) return chromium.launch({ executablePath, args: [rules] })
