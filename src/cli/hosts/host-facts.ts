@@ -32,6 +32,8 @@ export interface HostFacts {
   hasSwarmFiles: boolean
   isInDockerSwarm: boolean
   addresses: readonly { device: string; ip: string }[]
+  /** The addresses from which its default routes send. */
+  defaultSources: readonly string[]
   /** Such as `22/tcp`. */
   boundPorts: ReadonlySet<string>
   /** The daemon's answer. Undefined if there is none, and `silence` then says why. */
@@ -63,6 +65,8 @@ docker=$(sed -n 's/.*"data-root" *: *"\\([^"]*\\)".*/\\1/p' /etc/docker/daemon.j
 # A flag or a snap puts Docker's files elsewhere. Each of its nodes listens on this port.
 ss -Hlntp 'sport = :7946' | grep -q '"dockerd"' && echo "swarm docker"
 ip -o address show up scope global | awk '!/ temporary / { sub("/.*", "", $4); print "address", $2, $4 }'
+# This only reads the routing table, for the addresses that RFC 5737 and RFC 3849 reserve for examples.
+for ip in 192.0.2.1 2001:db8::1; do ip -o route get $ip | sed -n 's/.* src \\([^ ]*\\).*/source \\1/p'; done
 ss -Hlntu | awk '{ sub(".*:", "", $5); print "bound", $5 "/" $1 }'`
 
 /** Throws `unavailable` if the host cannot be reached as root. */
@@ -106,6 +110,7 @@ export function parseFacts(output: string): HostFacts {
       const [device = '', ip = ''] = line.split(' ')
       return innerInterfaces.test(device) ? [] : [{ device, ip }]
     }),
+    defaultSources: all('source'),
     boundPorts: new Set(all('bound')),
     info: undefined,
     silence: 'it is not installed',

@@ -72,24 +72,6 @@ export async function examineNewHosts(
   return { hosts, packages }
 }
 
-/** Splits `<ip|interface>[:port]`. */
-export function splitPort(text: string): { host: string; port: number | undefined } {
-  const [, host = text, port] = (isIP(text) === 0 && /^\[?(.*?)\]?(?::(\d+))?$/.exec(text)) || []
-  return { host, port: port === undefined ? undefined : Number(port) }
-}
-
-/** The IP address that an address or an interface stands for, or the host's only one for ''. Throws `invalid`. */
-export function resolveAddress({ addresses }: HostFacts, wanted: string, flagName = '--advertise-addr'): string {
-  if (isIP(wanted) !== 0) return wanted
-  const found = addresses.filter(({ device }) => wanted === '' || device === wanted)
-  const ipv4 = found.filter(({ ip }) => isIP(ip) === 4)
-  const [first, second] = ipv4.length > 0 ? ipv4 : found
-  if (first && !second) return first.ip
-  const choices = addresses.map(({ device, ip }) => `${ip} on ${device}`).join(', ') || 'none'
-  const fault = `it has ${first ? 'several addresses' : 'no address'}${wanted && ` on "${wanted}"`}`
-  throw invalid(`${fault}: name the one for other nodes with ${flagName} (it has ${choices})`)
-}
-
 /** An address that the host does not have is right behind NAT, and otherwise a typo. */
 export function warnOfForeignAddress(context: Context, { name, facts }: ExaminedHost, wanted: string): void {
   const own = facts.addresses.map(({ ip }) => ip)

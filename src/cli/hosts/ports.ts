@@ -70,7 +70,13 @@ function listPaths(from: Peer, to: Peer): PeerPath[] {
   return [tcp, ...[DataPath, Probe, WireGuard].map((port): PeerPath => ({ from, to, port, protocol: 'udp' }))]
 }
 
-/** Checks the ports between each added host and all others, in both directions. */
+/** The paths between each added host and all others, in both directions. */
+export function listAllPaths(added: readonly Peer[], others: readonly Peer[]): PeerPath[] {
+  const all = [...added, ...others]
+  return all.flatMap((from) => (added.includes(from) ? all : added).flatMap((to) => listPaths(from, to)))
+}
+
+/** Checks the ports between each added host and all others. */
 export async function checkPorts(
   context: Context,
   added: readonly Peer[],
@@ -78,7 +84,7 @@ export async function checkPorts(
   faults: Faults,
 ): Promise<void> {
   const all = [...added, ...others]
-  const paths = all.flatMap((from) => (added.includes(from) ? all : added).flatMap((to) => listPaths(from, to)))
+  const paths = listAllPaths(added, others)
   if (paths.length === 0) return
   context.stdout.write(`Checking the ports between ${all.length} hosts.\n`)
   const closed = (await faults.attempt('ports', () => findClosedPaths(paths))) ?? []

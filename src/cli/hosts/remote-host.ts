@@ -110,6 +110,15 @@ export class RemoteHost {
     }
   }
 
+  /** The host's address at which ssh has arrived, as SSH_CONNECTION in ssh(1) has it. sudo would drop that variable. */
+  async readArrivalAddress(): Promise<string | undefined> {
+    const session = await this.dial(this.address, joinWords(['sh', '-c', 'echo "$SSH_CONNECTION"']))
+    let output = ''
+    for await (const text of session.end().setEncoding('utf8') as AsyncIterable<string>)
+      output = `${output}${text}`.slice(-outputCharactersMax)
+    return output.split(' ')[2]
+  }
+
   /** Asks until sudo accepts the password, and returns the output of that login. An empty answer throws `refusal`. */
   private async logInWithPassword(terminal: Terminal, refusal: unknown): Promise<string> {
     const { stdin, stdout } = terminal

@@ -3,7 +3,8 @@ import { PassThrough } from 'node:stream'
 import { unavailable } from '#base/errors.js'
 import { parseFacts } from '#cli/hosts/host-facts.js'
 import { listInstallFaults, listInstallWarnings } from '#cli/hosts/install-checks.js'
-import { refuseFormerManager, resolveAddress, splitPort } from '#cli/hosts/new-hosts.js'
+import { chooseAddress, resolveAddress, splitPort } from '#cli/hosts/host-addresses.js'
+import { refuseFormerManager } from '#cli/hosts/new-hosts.js'
 import { listAddresses } from '#cli/hosts/node-hosts.js'
 import { keepsQuorumWithout, listRegressions, waitForHost } from '#cli/hosts/one-at-a-time.js'
 import { listTakenPorts, predictPorts } from '#cli/hosts/ports.js'
@@ -69,6 +70,29 @@ describe('the checks of a host', () => {
     assert.equal(resolveAddress(two, splitPort('eth1:2400').host), '10.0.0.1')
     assert.deepEqual(splitPort('[2001:db8::1]:2400'), { host: '2001:db8::1', port: 2400 })
     assert.deepEqual(splitPort('2001:db8::1'), { host: '2001:db8::1', port: undefined })
+  })
+
+  it('choose among several addresses by the interface at which ssh has arrived, and there by the default route', () => {
+    const facts = parseFacts(`address eth1 10.114.0.2
+address eth0 10.19.0.5
+address eth0 203.0.113.7
+address eth0 2001:db8::7
+address wg0 fd00::7
+address eth2 172.30.0.1
+address eth2 172.30.0.2
+source 203.0.113.7`)
+    const chosenByArrival = {
+      '203.0.113.7': '203.0.113.7',
+      '10.19.0.5': '203.0.113.7',
+      '2001:db8::7': '203.0.113.7',
+      '10.114.0.2': '10.114.0.2',
+      '172.30.0.2': '172.30.0.2',
+      'fd00::7': '203.0.113.7',
+      '127.0.0.1': '203.0.113.7',
+    }
+    for (const [arrival, chosen] of Object.entries(chosenByArrival))
+      assert.equal(chooseAddress(facts, arrival)?.ip, chosen, arrival)
+    assert.equal(chooseAddress({ ...facts, defaultSources: [] }, undefined)?.ip, '10.114.0.2')
   })
 
   it("expect the ports that the daemon chooses beside Docker's swarm", () => {

@@ -6,7 +6,9 @@ import type { Node } from '#model/engine-api/swarm.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { Faults, warn } from '../../hosts/faults.js'
+import { findSourceAddress, resolveAddress, splitPort } from '../../hosts/host-addresses.js'
 import { readFacts } from '../../hosts/host-facts.js'
+import { adviseOtherAddress } from '../../hosts/manager-address.js'
 import {
   ensureInstalled,
   examineNewHosts,
@@ -14,8 +16,6 @@ import {
   describeLeaving,
   isInSwarm,
   refuseFormerManager,
-  resolveAddress,
-  splitPort,
   warnOfForeignAddress,
   type NewHost,
 } from '../../hosts/new-hosts.js'
@@ -134,6 +134,20 @@ async function checkHosts(
     else if (peer) peers.set(target, peer)
   }
   await checkPorts(context, [...peers.values()], others, faults)
+  // With several nodes, the address is known to work.
+  const [founder] = swarm.nodes.length === 1 ? others : []
+  if (founder && !faults.isEmpty) {
+    const newcomers = hosts
+      .filter(({ facts }) => facts.programs.has('perl') && !isInSwarm(facts))
+      .map((target) => ({
+        name: target.name,
+        host: target.host,
+        isManager: swarm.role === 'manager',
+        ports: predictPorts(target.facts, swarm.dataPathPort, swarm.isBesideDocker),
+        ip: advertised === undefined ? undefined : peers.get(target)?.ip,
+      }))
+    await faults.attempt(founder.name, () => adviseOtherAddress(founder, newcomers, faults))
+  }
   return peers
 }
 
@@ -165,8 +179,8 @@ async function checkHost(
     throw invalid('leave the port out of --advertise-addr, or run "skep swarm join" on the host')
   if (advertised !== undefined) return { ...common, ports, ip: resolveAddress(facts, advertised) }
   const manager = splitPort(swarm.managers[0] ?? '').host
-  const source = / src (\S+)/.exec(await host.run('ip -o route get "$1" || true', [manager]))?.[1] ?? ''
-  if (isIP(source) === 0) throw invalid(`it has no route to the manager at ${manager}: connect it to that network`)
+  const source = await findSourceAddress(host, manager)
+  if (source === undefined) throw invalid(`it has no route to the manager at ${manager}: connect it to that network`)
   return { ...common, ports, ip: source }
 }
 

@@ -1,5 +1,6 @@
 import { hostname } from 'node:os'
 import { must } from '#base/assert.js'
+import { errorCodeOf } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import { contextNameOf } from '#client/config/contexts/endpoint.js'
 import { defaultContextName, type ContextStore } from '#client/config/contexts/store.js'
@@ -10,14 +11,13 @@ import type { Context } from '../../context.js'
 import { createEngineApi } from '../../engine-api.js'
 import { errorText } from '../../errors.js'
 import { Faults, warn } from '../../hosts/faults.js'
+import { chooseAddress, resolveAddress, splitPort } from '../../hosts/host-addresses.js'
 import {
   ensureInstalled,
   examineNewHosts,
   finishNode,
   describeLeaving,
   isInSwarm,
-  resolveAddress,
-  splitPort,
   warnOfForeignAddress,
   type NewHost,
 } from '../../hosts/new-hosts.js'
@@ -29,7 +29,7 @@ import { portsNotice, portsWarning } from './ports.js'
 import { unlockKeyText } from './tokens.js'
 
 /** Brings a lost swarm back in place of a new one. It may be repeated. */
-type Recover = (api: EngineApi) => Promise<void>
+type Recover = (api: EngineApi, advertiseAddr: string) => Promise<void>
 
 /** `swarm init ssh://HOST`: installs skep, creates the swarm, and makes it the current context. Returns the host's API. */
 export async function initOnHost(
@@ -83,7 +83,8 @@ async function checkFounder(
   const listen = splitPort(request.ListenAddr ?? '')
   const listened = ['0.0.0.0', '::'].includes(listen.host) ? '' : listen.host
   const dataPath = request.DataPathAddr
-  await faults.attempt(name, () => resolveAddress(facts, splitPort(request.AdvertiseAddr ?? '').host || listened))
+  const wanted = splitPort(request.AdvertiseAddr ?? '').host || listened
+  if (wanted !== '' || facts.addresses.length === 0) await faults.attempt(name, () => resolveAddress(facts, wanted))
   if (dataPath) await faults.attempt(name, () => resolveAddress(facts, dataPath, '--data-path-addr'))
   // Beside Docker, the daemon replaces the default ports with free ones. 0 stands for those.
   const { port = defaults.remoteApiPort } = listen
@@ -104,11 +105,11 @@ async function createSwarm(
   const { stdout, globals, environment } = context
   // The context is saved first: it tells a repeated command that this swarm is the user's own.
   const contextName = findContext(store, host) ?? saveContext(store, host, (await host.api.system.info()).Name)
-  if (recover) await recover(host.api)
+  if (recover) await withAddress(context, target, request, (address) => recover(host.api, address))
   else if (isInSwarm(facts)) report(context, name, 'already has a swarm, whose settings are not changed')
   else {
     report(context, name, 'creating the swarm')
-    await host.api.swarm.init(request)
+    await withAddress(context, target, request, (AdvertiseAddr) => host.api.swarm.init({ ...request, AdvertiseAddr }))
   }
   const unlockKey = await readUnlockKey(host.api)
   if (unlockKey !== undefined) stdout.write(unlockKeyText(unlockKey))
@@ -125,6 +126,23 @@ async function createSwarm(
       contextName,
       'the new context is overridden until you unset DOCKER_HOST, SKEP_HOST, SKEP_CONTEXT, SKEP_KEY and SKEP_SWARM',
     )
+}
+
+/** The daemon decides first, because its configuration may name the address. */
+async function withAddress(
+  context: Context,
+  { name, host, facts }: NewHost,
+  { AdvertiseAddr: named = '' }: SwarmInitRequest,
+  create: (address: string) => Promise<unknown>,
+): Promise<void> {
+  try {
+    await create(named)
+  } catch (thrown) {
+    const chosen = errorCodeOf(thrown) === 'several-addresses' && chooseAddress(facts, await host.readArrivalAddress())
+    if (!chosen) throw thrown
+    report(context, name, `has several addresses, and takes ${chosen.ip} on ${chosen.device} for other nodes`)
+    await create(chosen.ip)
+  }
 }
 
 /** A context logs in without sudo, so its user needs the group of the daemon's socket. */

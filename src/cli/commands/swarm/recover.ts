@@ -33,7 +33,8 @@ export async function recoverSwarm(
   request: RecoveryRequest,
   { url, packagePaths }: { url: string | undefined; packagePaths: readonly string[] },
 ): Promise<number> {
-  const start = (api: EngineApi): Promise<void> => startRecovery(context, api, place, request)
+  const start = (api: EngineApi, advertiseAddr: string): Promise<void> =>
+    startRecovery(context, api, place, { ...request, advertiseAddr })
   if (url !== undefined) {
     const addresses = {
       ListenAddr: request.listenAddr,
@@ -43,7 +44,7 @@ export async function recoverSwarm(
     return followRecovery(context, await initOnHost(context, url, addresses, packagePaths, start))
   }
   const { api, stdout, stderr } = context
-  await start(api)
+  await start(api, request.advertiseAddr)
   const [info, unlockKey] = await Promise.all([api.system.info(), readUnlockKey(api)])
   stdout.write(portsNotice(info) + (unlockKey === undefined ? '' : unlockKeyText(unlockKey)))
   stderr.write(portsWarning(info))
