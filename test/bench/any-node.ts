@@ -28,10 +28,15 @@ interface Hosts {
 
 /** What it costs to reach a task on another node through a manager: `exec`, a large log, and merged logs. */
 export async function benchAnyNode(context: BenchContext, daemon: string): Promise<Figure[]> {
-  const lab = await startSwarm({ hosts: 2, managers: 1, daemon: [daemon], flags: ['--log-level', 'info'] })
+  const lab = await startSwarm({
+    hosts: 2,
+    managers: 1,
+    heartbeat: '5s',
+    daemon: [daemon],
+    flags: ['--log-level', 'info'],
+  })
   try {
     const hosts = { manager: lab.host(1), worker: lab.host(2) }
-    await hosts.manager.docker('swarm', 'update', '--dispatcher-heartbeat', '5s')
     const mergedLines = repetitions(context, usualMergedLines / 2, 100)
     await startTask(hosts, 'near', hosts.manager, mergedLines)
     await startTask(hosts, 'far', hosts.worker, mergedLines)

@@ -9,10 +9,14 @@ const rates: LoadRates = { targetForTask: 10, calm: 19.2, peak: 96 }
 
 /** The time from a fivefold load until its replicas run, on three hosts. */
 export async function benchAutoscale(context: BenchContext, daemon: string): Promise<Figure[]> {
-  const lab = await startSwarm({ hosts: 3, managers: 1, daemon: [daemon], flags: ['--log-level', 'info'] })
+  const lab = await startSwarm({
+    hosts: 3,
+    managers: 1,
+    heartbeat: '5s',
+    daemon: [daemon],
+    flags: ['--log-level', 'info'],
+  })
   try {
-    // The lab's period is shorter than the default.
-    await lab.host(1).skep('swarm', 'update', '--dispatcher-heartbeat', '5s')
     const { upMs, failures } = await raiseAndLowerLoad(lab, rates).finally(async () =>
       context.say(
         `autoscale: ${await lab.host(1).skep('service', 'inspect', '-f', '{{json .Skep.Decisions}}', 'elastic')}`,

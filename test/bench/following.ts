@@ -17,7 +17,7 @@ export async function benchFollowing(context: BenchContext, daemon: string): Pro
   const stacks = Array.from({ length: repetitions(context, 50) }, (_, at) => `s${at}`)
   const minutes = repetitions(context, 3)
   const subject = `${stacks.length} stacks with a repository each`
-  const lab = await startSwarm({ hosts: 1, managers: 1, daemon: [process.execPath, daemon] })
+  const lab = await startSwarm({ hosts: 1, managers: 1, heartbeat: '1s', daemon: [process.execPath, daemon] })
   try {
     context.say(`following: ${subject}`)
     const host = lab.host(1)

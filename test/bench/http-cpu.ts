@@ -87,6 +87,7 @@ async function benchHaproxy(
     const lab = await startSwarm({
       hosts: 1,
       managers: 1,
+      heartbeat: '5s',
       daemon: ['env', pathSetting, ...command],
       flags: ['--log-level', 'info'],
     })
@@ -205,7 +206,6 @@ async function startService(lab: Lab): Promise<void> {
   const archive = join(lab.folder, 'nginx.tar')
   writeFileSync(archive, await busyboxArchive([await nginxImage('nginx:1', '1')]))
   await host.docker('load', '-q', '-i', archive)
-  await host.docker('swarm', 'update', '--dispatcher-heartbeat', '5s')
   await createRoutedService(host, 'app', `${name}=80 https=optional`, '--no-healthcheck', 'nginx:1')
 }
 

@@ -22,10 +22,15 @@ const createdAtOnce = 50
  * and beside many names. Each of those has a service and a certificate of its own, and no task.
  */
 export async function benchHttpRoutes(context: BenchContext, daemon: string): Promise<Figure[]> {
-  const lab = await startSwarm({ hosts: 3, managers: 1, daemon: [daemon], flags: ['--log-level', 'info'] })
+  const lab = await startSwarm({
+    hosts: 3,
+    managers: 1,
+    heartbeat: '10s',
+    daemon: [daemon],
+    flags: ['--log-level', 'info'],
+  })
   try {
     const manager = lab.host(1)
-    await manager.docker('swarm', 'update', '--dispatcher-heartbeat', '10s')
     await createService(manager, 'first', 1)
     await waitUntilServed(lab, 'first.internal')
     const figures = await measure(lab, 'few', 'a few names')

@@ -43,9 +43,15 @@ export async function benchMove(context: BenchContext, daemon: string): Promise<
   for (const fileSystem of ['ext4', 'btrfs'] as const) {
     context.say(`move: ${fileSystem}`)
     const disks = [{ fileSystem }, { fileSystem }]
-    const lab = await startSwarm({ hosts: 2, managers: 1, daemon: [daemon], flags: ['--log-level', 'info'], disks })
+    const lab = await startSwarm({
+      hosts: 2,
+      managers: 1,
+      heartbeat: '5s',
+      daemon: [daemon],
+      flags: ['--log-level', 'info'],
+      disks,
+    })
     try {
-      await lab.host(1).docker('swarm', 'update', '--dispatcher-heartbeat', '5s')
       await lab.host(1).docker('volume', 'create', 'data')
       const folder = join(lab.host(1).dataRoot, 'volumes/data/_data')
       const { megabytes, change } = writeData(folder, context.scale)

@@ -35,7 +35,7 @@ export async function benchNewPrimary(
 }
 
 async function measure(context: BenchContext, daemon: string[]): Promise<Figure[]> {
-  const lab = await startSwarm({ hosts: 3, managers: 3, daemon })
+  const lab = await startSwarm({ hosts: 3, managers: 3, heartbeat: '5s', daemon })
   try {
     const primaries = await Primaries.start(lab)
     // A task that changes its answer more often would count as flapping.
@@ -72,8 +72,6 @@ class Primaries {
 
   static async start(lab: Lab): Promise<Primaries> {
     const manager = lab.host(1)
-    // The lab's short heartbeat would tell the managers of a dead host before the promotion.
-    await manager.skep('swarm', 'update', '--dispatcher-heartbeat', '5s')
     await manager.skep('network', 'create', '-d', 'overlay', 'back')
     const service = new CheckedService(lab, 'db')
     await service.create('--network=back', '--restart-delay=1s', '--traffic-check=http=80/ready,primary=true')

@@ -50,7 +50,14 @@ async function measureDaemon(context: BenchContext, daemon: string[], rounds: nu
       const subject = `${megabytes} MB on ${fileSystem}`
       context.say(`standby: ${subject}, with ${daemon.at(-1)}`)
       const disks = [1, 2].map(() => ({ fileSystem, bytes: 4e9 + 6e6 * megabytes }))
-      const lab = await startSwarm({ hosts: 2, managers: 1, daemon, flags: ['--log-level', 'info'], disks })
+      const lab = await startSwarm({
+        hosts: 2,
+        managers: 1,
+        heartbeat: '10s',
+        daemon,
+        flags: ['--log-level', 'info'],
+        disks,
+      })
       try {
         const volume = new CopiedVolume(lab, megabytes, usualChangeMb * 1e6 * context.scale)
         await volume.start()
@@ -100,7 +107,6 @@ class CopiedVolume {
   async start(): Promise<void> {
     const { primary, marks } = this
     mkdirSync(marks)
-    await primary.docker('swarm', 'update', '--dispatcher-heartbeat', '10s')
     await primary.docker('volume', 'create', '--label', 'skep.max-pause-seconds=600', 'data')
     for (let n = 0; n < this.megabytes; n++) {
       const name = `large-${Math.floor((n * largeFiles) / this.megabytes)}`

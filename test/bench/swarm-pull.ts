@@ -32,10 +32,9 @@ type Method = 'plain' | 'swarm'
 export async function benchSwarmPull(context: BenchContext, daemon: string): Promise<Figure[]> {
   const bytes = usualBytes * Math.min(1, context.scale)
   const flags = ['--log-level', 'info', '--insecure-registry', '10.77.0.0/24']
-  const lab = await startSwarm({ hosts: nodeCount, managers: 1, daemon: [daemon], flags })
+  const lab = await startSwarm({ hosts: nodeCount, managers: 1, heartbeat: '10s', daemon: [daemon], flags })
   let registry: LabRegistry | undefined
   try {
-    await lab.host(1).docker('swarm', 'update', '--dispatcher-heartbeat', '10s')
     context.say('swarm-pull: the images are made')
     // A real program, because the cost of unpacking and the bytes to send depend on how the files compress.
     const sample = readFileSync(must(registryProgram, 'docker-registry is installed'))

@@ -12,7 +12,7 @@ const switches = 12
 
 /** The time from a changed answer of a traffic check with its defaults until all three nodes route by it. */
 export async function benchTraffic(context: BenchContext, daemon: string): Promise<Figure[]> {
-  const lab = await startSwarm({ hosts: 3, managers: 3, daemon: [daemon] })
+  const lab = await startSwarm({ hosts: 3, managers: 3, heartbeat: '1s', daemon: [daemon] })
   try {
     const manager = lab.host(1)
     await manager.skep('network', 'create', '-d', 'overlay', 'back')

@@ -1,6 +1,7 @@
 // The tests start skepd many hundred times, with flags of V8 that make it refuse the code that the build has stored.
 //   node compiled-daemon.cjs SKEPD              stores V8's code for all functions of SKEPD, unless it is stored
-//   node --require compiled-daemon.cjs SKEPD    runs SKEPD with the stored code, or as usual if none fits
+//   node --require compiled-daemon.cjs SKEPD    runs SKEPD with the stored code, if it fits
+// Either way, the daemon has no nightly schedules.
 const { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } = require('node:fs')
 const { createRequire } = require('node:module')
 const { basename, dirname, join } = require('node:path')
@@ -16,10 +17,22 @@ function codePathOf(program) {
   return join(folder, `${cachedDataVersionTag()}-${ino}-${mtimeMs}`)
 }
 
+/**
+ * Moves the default schedules of backups and drills to February 29, so that a test meets the same daemon at any time of day.
+ * The product has no switch for this, because a switch could end a user's backups in silence.
+ */
+function withoutNightlySchedules(source) {
+  return ['defaultBackupSchedule', 'defaultTestSchedule'].reduce((text, name) => {
+    const pattern = new RegExp(`(${name} ?= ?"\\d+ \\d+) [^"]+"`)
+    if (!pattern.test(text)) throw new Error(`skepd has no constant ${name}: correct its name in ${__filename}`)
+    return text.replace(pattern, '$1 29 2 *"')
+  }, source)
+}
+
 /** The build writes only ASCII. */
 function compile(program, cachedData) {
   const filename = `${program}.js`
-  return new Script(readFileSync(filename, 'latin1'), { filename, cachedData })
+  return new Script(withoutNightlySchedules(readFileSync(filename, 'latin1')), { filename, cachedData })
 }
 
 function storeCode(program) {
@@ -46,9 +59,14 @@ function readCode(program) {
 function useStoredCode() {
   const loadAsUsual = require.extensions['.js']
   require.extensions['.js'] = (loaded, path) => {
-    const code = basename(path) === 'skepd' && readCode(path)
-    if (!code) return loadAsUsual(loaded, path)
-    return compile(path, code).runInThisContext()(loaded.exports, createRequire(path), loaded, path, dirname(path))
+    if (basename(path) !== 'skepd') return loadAsUsual(loaded, path)
+    return compile(path, readCode(path)).runInThisContext()(
+      loaded.exports,
+      createRequire(path),
+      loaded,
+      path,
+      dirname(path),
+    )
   }
 }
 

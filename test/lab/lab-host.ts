@@ -63,7 +63,7 @@ const shortLifeFlags = [
 ]
 const node = [process.execPath, ...shortLifeFlags]
 
-/** The command of the daemon in `dist/` without the lab's compiled code and V8 flags, which take memory. */
+/** The command of the daemon in `dist/` as users run it: with nightly schedules, and without the lab's compiled code and V8 flags. */
 export const plainDaemon: readonly string[] = [process.execPath, skepd]
 /** The command of the daemon in `dist/` for tests: with `shortLifeFlags`, and the code that `compileDaemon` has stored. */
 export const builtDaemon: readonly string[] = isPlain ? plainDaemon : [...node, '--require', compiler, skepd]

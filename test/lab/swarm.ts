@@ -55,23 +55,32 @@ export async function containerIds(host: LabHost, { all = false } = {}): Promise
   return (await host.getJson<{ Id: string }[]>(`/containers/json?all=${Number(all)}`)).map(({ Id }) => Id)
 }
 
+/** No machine is so busy that a node misses three of these, and loses its tasks in the middle of a test. */
+const longHeartbeat = '20s'
+
+/** Runs `swarm init` for a test that does not wait for a node to be missed. Returns what it prints. */
+export function initSwarm(host: LabHost, ...flags: string[]): Promise<string> {
+  return host.skep('swarm', 'init', '--dispatcher-heartbeat', longHeartbeat, ...flags)
+}
+
 /**
  * Creates a swarm of the lab's hosts. Host 1 initialises it, hosts up to `managers` join as managers, and the others as
- * workers. Heartbeats are sent every second, so that tests do not wait long for a dead node.
+ * workers. Only a test that waits for a node to be missed names a short `heartbeat`, such as `1s`.
  */
 export async function startSwarm({
   hosts,
   managers,
+  heartbeat = longHeartbeat,
   flags = [],
   ...options
-}: { hosts: number; managers: number; flags?: readonly string[] } & Pick<
+}: { hosts: number; managers: number; heartbeat?: string; flags?: readonly string[] } & Pick<
   LabOptions,
   'daemon' | 'disks'
 >): Promise<Lab> {
   const lab = await startLab(hosts, flags, options)
   try {
     const first = lab.host(1)
-    await first.docker('swarm', 'init', '--dispatcher-heartbeat', '1s')
+    await first.docker('swarm', 'init', '--dispatcher-heartbeat', heartbeat)
     for (const host of lab.hosts.slice(1)) {
       const role = host.n <= managers ? 'manager' : 'worker'
       const token = await first.docker('swarm', 'join-token', '-q', role)

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost, Outcome } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
-import { printLogs, startLab } from '../../lab/swarm.js'
+import { initSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { addLabUser, type LabUser } from '../../support/hosts/lab-users.js'
 import { waitForPages } from '../../support/http/published-page.js'
 
@@ -19,7 +19,7 @@ describe('the main path of users', function () {
   before(async () => {
     lab = await startLab(1)
     manager = lab.host(1)
-    await manager.skep('swarm', 'init')
+    await initSwarm(manager)
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)

@@ -35,7 +35,6 @@ describe('the backup of a running service with a standby copy', function () {
     lab = await startSwarm({ hosts: 2, managers: 1, flags: ['--http-proxy', 'http://127.0.0.1:3128'] })
     manager = lab.host(1)
     worker = lab.host(2)
-    await manager.docker('swarm', 'update', '--dispatcher-heartbeat', '5s')
     writeFileSync(join(lab.folder, 'credentials'), s3Credentials)
     await manager.docker('secret', 'create', ...ofStack, 'restic', join(lab.folder, 'credentials'))
     await manager.docker('node', 'update', '--availability', 'pause', 'h1')

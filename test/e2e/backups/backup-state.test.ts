@@ -3,9 +3,9 @@ import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { printLogs, startLab } from '../../lab/swarm.js'
+import { initSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { followAdvice } from '../../support/advice.js'
-import { createCheapRepository, rareSchedules } from '../../support/data/backup-tools.js'
+import { createCheapRepository } from '../../support/data/backup-tools.js'
 import { listFindings, readRefusal, waitForProblem, waitUntilResolved } from '../../support/data/data-problems.js'
 import { addLabUser } from '../../support/hosts/lab-users.js'
 
@@ -21,7 +21,7 @@ describe('what skep says about the backups of a stack', function () {
   before(async () => {
     lab = await startLab(1)
     host = lab.host(1)
-    await Promise.all([host.skep('swarm', 'init'), createCheapRepository(pathOf('repository'))])
+    await Promise.all([initSwarm(host), createCheapRepository(pathOf('repository'))])
     writeFileSync(pathOf('restic.env'), 'RESTIC_PASSWORD=correct horse\n')
     mkdirSync(pathOf('project'))
     const db = {
@@ -32,10 +32,7 @@ describe('what skep says about the backups of a stack', function () {
       deploy: { update_config: { monitor: '1s' } },
       'x-backup-check': 'test -e /data/row',
     }
-    writeFileSync(
-      pathOf('project/compose.yml'),
-      JSON.stringify({ 'x-backup': rareSchedules, services: { db }, volumes: { rows: {} } }),
-    )
+    writeFileSync(pathOf('project/compose.yml'), JSON.stringify({ services: { db }, volumes: { rows: {} } }))
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab, 10)

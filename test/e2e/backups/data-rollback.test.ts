@@ -45,7 +45,6 @@ describe('skep stack rollback --data', function () {
   before(async () => {
     lab = await startSwarm({ hosts: 2, managers: 1 })
     host = lab.host(1)
-    await host.skep('swarm', 'update', '--dispatcher-heartbeat', '20s')
     for (const name of ['shop', 'files', 'files/logs']) mkdirSync(join(lab.folder, name))
     await lab.host(2).skep('volume', 'create', '--label', 'com.docker.stack.namespace=shop', 'shop_data')
     await deploy(1, 'monday')

@@ -9,7 +9,7 @@ import { Lab } from '../../lab/lab.js'
 import { skepScript, SshHosts } from '../../lab/ssh-hosts.js'
 import { nodes, printLogs } from '../../lab/swarm.js'
 import { followAdvice } from '../../support/advice.js'
-import { backupToolOrSkip, createCheapRepository, rareSchedules } from '../../support/data/backup-tools.js'
+import { backupToolOrSkip, createCheapRepository } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { skipWithout } from '../../support/skip.js'
@@ -40,7 +40,7 @@ describe('a swarm of two hosts that comes back on a bare one, from its recovery 
     ])
     writeFileSync(
       pathOf('stack.json'),
-      JSON.stringify({ 'x-backup': rareSchedules, services: Object.fromEntries(entries), volumes: { data: {} } }),
+      JSON.stringify({ services: Object.fromEntries(entries), volumes: { data: {} } }),
     )
     await lab
       .host(1)

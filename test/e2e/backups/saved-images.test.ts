@@ -2,13 +2,12 @@ import { strict as assert } from 'node:assert'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
-import { joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
-import { createCheapRepository, rareSchedules } from '../../support/data/backup-tools.js'
+import { initSwarm, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
+import { createCheapRepository } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 import { addLabUser, type LabUser } from '../../support/hosts/lab-users.js'
 
-const compose = `x-backup: ${JSON.stringify(rareSchedules)}
-services:
+const compose = `services:
   web:
     build: .
     image: shop-web
@@ -33,7 +32,7 @@ describe("the backup of a deployer's stack", function () {
   before(async () => {
     lab = await startLab(2)
     const manager = lab.host(1)
-    await Promise.all([manager.skep('swarm', 'init'), createCheapRepository(pathOf('repository'))])
+    await Promise.all([initSwarm(manager), createCheapRepository(pathOf('repository'))])
     await joinSwarm(lab.host(2), manager)
     deployer = await addLabUser(manager, 'ann', 'deployer', ['shop'])
     await manager.skep('stack', 'grant', 'shop', '--build', 'shop-web', '--image', 'busybox')

@@ -6,7 +6,7 @@ import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
 import { converged, printLogs, startSwarm, type TaskJson } from '../../lab/swarm.js'
-import { createCheapRepository, rareSchedules } from '../../support/data/backup-tools.js'
+import { createCheapRepository } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { postgresImage, postgresPrograms } from '../../support/images/postgres-image.js'
@@ -28,7 +28,6 @@ touch "/files/$who"
 `
 
 const composeFile = (outside: LabHost, files: string): string => `
-x-backup: ${JSON.stringify(rareSchedules)}
 x-caller: &caller
   image: busybox
   command: [sleep, "1000000"]
@@ -82,7 +81,6 @@ describe('the sealed copy of a backup', function () {
   before(async () => {
     lab = await startSwarm({ hosts: 1, managers: 1 })
     host = lab.host(1)
-    await skep('swarm', 'update', '--dispatcher-heartbeat', '30s')
     const [project, repository] = [join(lab.folder, 'shop'), join(lab.folder, 'repository')]
     files = join(lab.folder, 'files')
     for (const directory of [project, files]) mkdirSync(directory)

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { parseRecoveryFile } from '#model/backups/recovery-file.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { converged, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
+import { converged, initSwarm, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { followAdvice } from '../../support/advice.js'
-import { createCheapRepository, rareSchedules } from '../../support/data/backup-tools.js'
+import { createCheapRepository } from '../../support/data/backup-tools.js'
 import { readRefusal } from '../../support/data/data-problems.js'
 
 /** Each test goes on where the one before has ended. */
@@ -26,14 +26,14 @@ describe('the setup of backups, through a manager that does not lead', function 
   before(async () => {
     lab = await startLab(2)
     manager = lab.host(2)
-    await lab.host(1).skep('swarm', 'init')
+    await initSwarm(lab.host(1))
     await joinSwarm(manager, lab.host(1), 'manager')
     await createCheapRepository(pathOf('repository'))
     for (const name of ['uploads', 'media']) mkdirSync(pathOf(name))
     writeFileSync(pathOf('uploads/photo'), 'a photo')
     writeFileSync(
       pathOf('shop.yml'),
-      `x-backup: ${JSON.stringify({ ...rareSchedules, paths: { './media': 'off' } })}
+      `x-backup: {paths: {./media: off}}
 services:
   db:
     image: busybox

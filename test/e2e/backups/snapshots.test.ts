@@ -36,7 +36,6 @@ describe('the snapshot before a migration, with data on two nodes', function () 
   before(async () => {
     lab = await startSwarm({ hosts: 2, managers: 1 })
     host = lab.host(1)
-    await host.skep('swarm', 'update', '--dispatcher-heartbeat', '20s')
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)

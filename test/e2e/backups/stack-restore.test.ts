@@ -5,7 +5,7 @@ import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { printLogs, startLab } from '../../lab/swarm.js'
 import { followAdvice } from '../../support/advice.js'
-import { createCheapRepository, rareSchedules } from '../../support/data/backup-tools.js'
+import { createCheapRepository } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 
 /** The tests share one stack and its backup. */
@@ -33,7 +33,6 @@ describe('skep backup restore', function () {
     writeFileSync(
       pathOf('compose.yml'),
       JSON.stringify({
-        'x-backup': rareSchedules,
         services: { db },
         volumes: { data: {} },
         secrets: { key: { file: 'key' } },

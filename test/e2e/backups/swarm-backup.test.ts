@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
 import { eventually } from '../../support/eventually.js'
 import { runningContainers } from '../../lab/faults.js'
-import { converged, printLogs, startLab } from '../../lab/swarm.js'
+import { converged, initSwarm, printLogs, startLab } from '../../lab/swarm.js'
 
 describe('a backup of the swarm', function () {
   this.timeout(180_000)
@@ -20,7 +20,7 @@ describe('a backup of the swarm', function () {
     const [original, other] = [lab.host(1), lab.host(2)]
     const [file, passphrase] = [join(lab.folder, 'swarm.age'), join(lab.folder, 'passphrase')]
     writeFileSync(passphrase, 'correct horse\n')
-    await original.skep('swarm', 'init')
+    await initSwarm(original)
     await original.skep('secret', 'create', 'word', passphrase)
     await original.skep('network', 'create', '-d', 'overlay', 'back')
     const create = ['service', 'create', '-d', '--network', 'back']

@@ -20,7 +20,7 @@ describe('backups of volumes, from a manager', function () {
     host.docker('volume', 'inspect', '-f', '{{.Mountpoint}}', volume)
 
   before(async () => {
-    lab = await startSwarm({ hosts: 2, managers: 1 })
+    lab = await startSwarm({ hosts: 2, managers: 1, heartbeat: '1s' })
     manager = lab.host(1)
     worker = lab.host(2)
     repository = join(lab.folder, 'repository')

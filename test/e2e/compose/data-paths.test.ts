@@ -69,7 +69,6 @@ describe("the data in a project's directories", function () {
   before(async () => {
     lab = await startSwarm({ hosts: 2, managers: 1 })
     ;[manager, worker] = [lab.host(1), lab.host(2)]
-    await manager.skep('swarm', 'update', '--dispatcher-heartbeat', '10s')
     await manager.skep('stack', 'grant', '*', '--image=busybox')
     await addLabUser(manager, 'owner', 'deployer', ['shop'])
     await addLabUser(manager, 'other', 'deployer', ['blog'])

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LabHost } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
-import { printLogs, startLab } from '../../lab/swarm.js'
+import { initSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { followAdvice } from '../../support/advice.js'
 import { eventually } from '../../support/eventually.js'
 
@@ -35,7 +35,7 @@ describe('a deployment that fails on a real volume', function () {
   before(async () => {
     lab = await startLab(1)
     host = lab.host(1)
-    await host.skep('swarm', 'init', '--advertise-addr', host.address)
+    await initSwarm(host, '--advertise-addr', host.address)
     await deploy(0, serving)
   })
   afterEach(async function () {

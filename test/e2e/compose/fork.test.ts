@@ -79,7 +79,6 @@ describe('forks and rehearsals', function () {
   before(async () => {
     lab = await startSwarm({ hosts: 1, managers: 1 })
     host = lab.host(1)
-    await host.skep('swarm', 'update', '--dispatcher-heartbeat', '30s')
     project = join(lab.folder, 'shop')
     for (const directory of [project, join(lab.folder, 'bound')]) mkdirSync(directory)
     writeFileSync(join(project, 'compose.yml'), composeFile)

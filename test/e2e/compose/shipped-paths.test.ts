@@ -6,7 +6,7 @@ import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import type { Outcome } from '../../lab/run-program.js'
-import { converged, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
+import { converged, initSwarm, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { addLabUser } from '../../support/hosts/lab-users.js'
 import { LabForge, quickService } from '../../support/sources/lab-forge.js'
@@ -52,7 +52,7 @@ describe('the paths that a project ships', function () {
   before(async () => {
     lab = await startLab(2, ['--cleanup-interval', '1s'])
     host = lab.host(1)
-    await host.skep('swarm', 'init', '--task-history-limit', '0', '--cleanup', 'off')
+    await initSwarm(host, '--task-history-limit', '0', '--cleanup', 'off')
     folder = join(lab.folder, 'project')
     write({ 'site.conf': 'one', 'worker.conf': 'work', '.gitignore': '*.log' })
     write({ 'app/run': '#!/bin/sh\necho runs', 'app/private/key': 'secret', 'app/debug.log': '' })

@@ -68,9 +68,13 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
   }
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 3, disks: [undefined, undefined, { fileSystem: 'ext4' }] })
+    lab = await startSwarm({
+      hosts: 3,
+      managers: 3,
+      heartbeat: '5s',
+      disks: [undefined, undefined, { fileSystem: 'ext4' }],
+    })
     ;[first, manager, third] = [lab.host(1), lab.host(2), lab.host(3)]
-    await manager.skep('swarm', 'update', '--dispatcher-heartbeat', '5s')
     session = await openDashboard(`unix://${manager.socketPath}`)
     page = session.page
     page.setDefaultTimeout(90_000)

@@ -27,7 +27,6 @@ describe('the dashboard of a manager and a worker', function () {
 
   before(async () => {
     lab = await startSwarm({ hosts: 2, managers: 1 })
-    await lab.host(1).skep('swarm', 'update', '--dispatcher-heartbeat', '20s')
     browser = await launchBrowser()
   })
   afterEach(async function () {

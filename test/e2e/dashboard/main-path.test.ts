@@ -4,7 +4,7 @@ import type { StateItem } from '#dashboard/server/operations/state.js'
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { printLogs, startLab } from '../../lab/swarm.js'
+import { initSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { startDashboard, type DashboardProcess } from '../../support/dashboard/dashboard-process.js'
 import { PageSocket } from '../../support/dashboard/dashboard-socket.js'
 import { waitForPages } from '../../support/http/published-page.js'
@@ -36,7 +36,7 @@ describe('the main path of the dashboard, without a browser', function () {
   before(async () => {
     lab = await startLab(1)
     manager = lab.host(1)
-    await manager.skep('swarm', 'init')
+    await initSwarm(manager)
     dashboard = await startDashboard(`unix://${manager.socketPath}`)
   })
   afterEach(async function () {

@@ -19,7 +19,7 @@ describe('a restart of skepd', function () {
   const outsideName = 'example.org'
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 1 })
+    lab = await startSwarm({ hosts: 3, managers: 1, heartbeat: '1s' })
     ;[manager, worker] = [lab.host(1), lab.host(2)]
     upstream = slowNameServer(lab.outside.netns, '198.51.100.7')
     await manager.docker('network', 'create', '-d', 'overlay', '--attachable', 'back')

@@ -6,7 +6,7 @@ import { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { eventually } from '../../support/eventually.js'
-import { printLogs } from '../../lab/swarm.js'
+import { initSwarm, printLogs } from '../../lab/swarm.js'
 
 const megabyte = 1024 * 1024
 
@@ -71,7 +71,7 @@ describe('a disk that becomes full', function () {
   })
 
   it('holds up a manager no longer than it is full', async () => {
-    await host.docker('swarm', 'init', '--advertise-addr', host.ipv4)
+    await initSwarm(host, '--advertise-addr', host.ipv4)
     const create = ['service', 'create', '--detach', '--network', 'host', '--replicas', '2']
     await host.docker(...create, '--name', 'before', 'busybox', 'sleep', '1000')
     const replicas = (): Promise<string> => host.docker('service', 'ls', '--format', '{{.Name}} {{.Replicas}}')

@@ -118,7 +118,7 @@ describe('a manager whose log is damaged', function () {
   let victim: LabHost
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 3 })
+    lab = await startSwarm({ hosts: 3, managers: 3, heartbeat: '1s' })
     victim = lab.host(3)
     for (let i = 0; i < 10; i++)
       await lab.host(1).docker('service', 'create', '-d', '--name', `s${i}`, '--replicas', '0', 'web:1')
@@ -204,7 +204,7 @@ describe('a swarm without most of its managers', function () {
     )
 
   it('continues from the last manager, with its services', async () => {
-    lab = await startSwarm({ hosts: 2, managers: 2 })
+    lab = await startSwarm({ hosts: 2, managers: 2, heartbeat: '1s' })
     const [left, lost] = [lab.host(1), lab.host(2)]
     await left.docker('service', 'create', '-d', '--name', 'web', '--replicas', '2', 'web:1')
     await converged(left, 'web', 2)

@@ -30,7 +30,7 @@ describe('one of three managers that goes back to an earlier release', function 
     this.timeout(600_000)
     await earlierDaemon('0.3.0')
     await earlierDaemon('0.4.0')
-    lab = await startSwarm({ hosts: 3, managers: 3 })
+    lab = await startSwarm({ hosts: 3, managers: 3, heartbeat: '1s' })
     first = lab.host(1)
     second = lab.host(2)
     old = lab.host(3)

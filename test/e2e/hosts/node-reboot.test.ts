@@ -92,7 +92,7 @@ describe('node reboot, on three managers', function () {
   }
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 3, daemon: rebootingDaemon })
+    lab = await startSwarm({ hosts: 3, managers: 3, heartbeat: '1s', daemon: rebootingDaemon })
     hosts = new RebootingHosts(lab)
     const create = 'service create -d --update-monitor 1s --restart-delay 1s --name'
     mkdirSync(join(lab.folder, 'files'))

@@ -38,7 +38,7 @@ describe('two managers and a worker of 0.4.0 that are off for 400 days, and are 
     skipWithoutWallClock(this)
     if (!isInHistory('0.4.0')) skipBecause(this, 'the upgrade from 0.4.0 needs the git history: git fetch --unshallow')
     this.timeout(600_000)
-    lab = await startSwarm({ hosts: 3, managers: 2, daemon: await earlierDaemon('0.4.0') })
+    lab = await startSwarm({ hosts: 3, managers: 2, heartbeat: '1s', daemon: await earlierDaemon('0.4.0') })
     idsBefore = await listIds()
     await lab.host(1).skep('node', 'update', '--label-add', 'disk=ssd', lab.host(3).name)
     const mount = ['--mount', 'src=data,dst=/data', '--constraint', 'node.labels.disk==ssd', '--restart-delay', '1s']

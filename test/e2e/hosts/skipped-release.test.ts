@@ -21,7 +21,7 @@ describe('a manager and a worker of 0.3.0 that skip a release', function () {
     if (!isInHistory('0.3.0')) skipBecause(this, 'a swarm of 0.3.0 needs the git history: git fetch --unshallow')
     this.timeout(600_000)
     old = await earlierDaemon('0.3.0')
-    lab = await startSwarm({ hosts: 2, managers: 1, daemon: old })
+    lab = await startSwarm({ hosts: 2, managers: 1, heartbeat: '1s', daemon: old })
     manager = lab.host(1)
     worker = lab.host(2)
     for (const { name } of lab.hosts) {

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { joinSwarm, nodes, printLogs, startLab } from '../../lab/swarm.js'
+import { initSwarm, joinSwarm, nodes, printLogs, startLab } from '../../lab/swarm.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { eventually } from '../../support/eventually.js'
@@ -40,7 +40,7 @@ describe('a wildcard from pebble, which resolves with unbound', function () {
     root = await Unbound.serveRoot(lab.outside, lab.folder, [])
     resolver = await Unbound.resolve(lab.outside, lab.folder)
     pebble = await Pebble.start({ host: lab.outside, nameServer })
-    await h1.skep('swarm', 'init', ...pebble.swarmFlags)
+    await initSwarm(h1, ...pebble.swarmFlags)
     for (const host of lab.hosts.slice(1)) await joinSwarm(host, h1, 'manager')
   })
   afterEach(async function () {

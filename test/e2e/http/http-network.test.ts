@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { join } from 'node:path'
 import type { ServiceTrace } from '#model/networks/service-trace.js'
-import { converged, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
+import { converged, initSwarm, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { eventually } from '../../support/eventually.js'
@@ -40,7 +40,7 @@ describe('the network between the HTTP proxies and tasks', function () {
   before(async () => {
     lab = await startLab(3)
     ;[manager, worker, latecomer] = [lab.host(1), lab.host(2), lab.host(3)]
-    await manager.skep('swarm', 'init')
+    await initSwarm(manager)
     await joinSwarm(worker, manager)
   })
   afterEach(async function () {

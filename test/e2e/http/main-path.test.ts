@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { printLogs, startLab } from '../../lab/swarm.js'
+import { initSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { askProxy, createRoutedService, waitForRoute } from '../../support/http/http-lab.js'
 
@@ -16,7 +16,7 @@ describe('the main path of HTTPS routes', function () {
   before(async () => {
     lab = await startLab(1)
     manager = lab.host(1)
-    await manager.skep('swarm', 'init')
+    await initSwarm(manager)
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)

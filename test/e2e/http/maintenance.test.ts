@@ -40,10 +40,9 @@ describe('the maintenance page on two managers', function () {
     )
 
   before(async () => {
-    lab = await startSwarm({ hosts: 2, managers: 2 })
+    lab = await startSwarm({ hosts: 2, managers: 2, heartbeat: '5s' })
     leader = lab.host(1)
     follower = lab.host(2)
-    await leader.skep('swarm', 'update', '--dispatcher-heartbeat', '5s')
     await deploy('shop.internal')
     for (const host of lab.hosts) await waitForRoute(lab, host, url)
   })

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
+import { initSwarm, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { buildFolder } from '../../support/builds/build-folder.js'
 import { waitForPages } from '../../support/http/published-page.js'
 
@@ -23,7 +23,7 @@ describe('the main path of images in a swarm', function () {
   before(async () => {
     lab = await startLab(2)
     ;[manager, worker] = [lab.host(1), lab.host(2)]
-    await manager.skep('swarm', 'init')
+    await initSwarm(manager)
     await joinSwarm(worker, manager)
   })
   afterEach(async function () {

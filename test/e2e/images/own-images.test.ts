@@ -17,7 +17,7 @@ describe('images that no registry has', function () {
   before(async () => {
     lab = await startSwarm({ hosts: 3, managers: 2, flags: ['--cleanup-interval', '1s'] })
     ;[builder, other] = [lab.host(1), lab.host(2)]
-    await builder.docker('swarm', 'update', '--dispatcher-heartbeat', '10s', '--task-history-limit', '0')
+    await builder.docker('swarm', 'update', '--task-history-limit', '0')
     folder = join(lab.folder, 'app')
     mkdirSync(folder)
     const dockerfile = 'FROM busybox\nCOPY version /\nSTOPSIGNAL SIGKILL\nCMD ["sleep", "1000"]\n'

@@ -46,7 +46,6 @@ describe('images that nodes get from each other', function () {
     const flags = ['--insecure-registry', '10.77.0.0/24']
     lab = await startSwarm({ hosts: 3, managers: 1, flags })
     ;[manager, first, second] = [lab.host(1), lab.host(2), lab.host(3)]
-    await manager.docker('swarm', 'update', '--dispatcher-heartbeat', '10s')
     registry = await startLabRegistry(lab.outside, join(lab.folder, 'registry'))
   })
   afterEach(async function () {

@@ -404,7 +404,7 @@ describe('logs of many services', function () {
   const textsOf = (output: string): string[] => [...output.matchAll(/\| (.*)/g)].map(([, text = '']) => text)
 
   before(async () => {
-    lab = await startSwarm({ hosts: 2, managers: 1 })
+    lab = await startSwarm({ hosts: 2, managers: 1, heartbeat: '1s' })
     manager = lab.host(1)
     worker = lab.host(2)
     const input = join(lab.folder, 'input')

@@ -18,7 +18,7 @@ describe('the usage of services and nodes', () => {
   let worker: LabHost
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 2 })
+    lab = await startSwarm({ hosts: 3, managers: 2, heartbeat: '1s' })
     ;[leader, follower, worker] = [lab.host(1), lab.host(2), lab.host(3)]
     const create = (name: string, host: LabHost, ...rest: string[]): Promise<string> =>
       leader.docker(

@@ -20,7 +20,7 @@ describe('attachable networks of a swarm', function () {
   let other: LabHost
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 1 })
+    lab = await startSwarm({ hosts: 3, managers: 1, heartbeat: '1s' })
     manager = lab.host(1)
     worker = lab.host(2)
     other = lab.host(3)

@@ -27,7 +27,7 @@ describe('an IPAM plugin in a swarm of three hosts', function () {
     await server.listen()
     const skepd = [process.execPath, join(programsFolder, 'skepd')]
     const daemon = ['unshare', '--mount', 'sh', '-c', withPlugins, join(server.folder, 'sockets'), ...skepd]
-    lab = await startSwarm({ hosts: 3, managers: 3, daemon })
+    lab = await startSwarm({ hosts: 3, managers: 3, heartbeat: '1s', daemon })
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)

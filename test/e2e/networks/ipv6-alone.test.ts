@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { inNetns } from '#engine/kernel/netns.js'
 import type { Lab } from '../../lab/lab.js'
 import { allWell } from '../../lab/faults.js'
-import { converged, printLogs, startLab } from '../../lab/swarm.js'
+import { converged, initSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { ipv6Of } from '../../lab/underlay.js'
 import { eventually } from '../../support/eventually.js'
 import { NameServer } from '../../support/networks/name-server.js'
@@ -47,7 +47,7 @@ describe('hosts with IPv6 alone', function () {
 
   it('form a swarm by the printed command, whose tasks call out and serve clients', async () => {
     const [first, second] = [lab.host(1), lab.host(2)]
-    assert.match(await first.skep('swarm', 'init'), / \[fd77::1\]:2377\n/)
+    assert.match(await initSwarm(first), / \[fd77::1\]:2377\n/)
     const [printed = ''] = /swarm join --token .*/.exec(await first.skep('swarm', 'join-token', 'manager')) ?? []
     await second.skep(...printed.split(' '))
     await allWell(first)

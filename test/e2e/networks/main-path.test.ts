@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { converged, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
+import { converged, initSwarm, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { waitForPages } from '../../support/http/published-page.js'
 
@@ -14,7 +14,7 @@ describe('the main path of overlay networks', function () {
   before(async () => {
     lab = await startLab(2)
     ;[manager, worker] = [lab.host(1), lab.host(2)]
-    await manager.skep('swarm', 'init')
+    await initSwarm(manager)
     await joinSwarm(worker, manager)
   })
   before(async () => {

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { converged, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
+import { converged, initSwarm, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { askProxy, waitForRoute } from '../../support/http/http-lab.js'
 import { followAdvice } from '../../support/advice.js'
@@ -16,7 +16,7 @@ describe('a path between hosts that loses large packets', function () {
   before(async () => {
     lab = await startLab(2)
     ;[manager, worker] = [lab.host(1), lab.host(2)]
-    await manager.skep('swarm', 'init', '--data-path-mtu', '1480')
+    await initSwarm(manager, '--data-path-mtu', '1480')
     await joinSwarm(worker, manager)
     await manager.skep(
       ...['service', 'create', '-d', '--no-resolve-image', '--name', 'web', '--stop-signal', 'KILL'],

@@ -17,9 +17,8 @@ describe('flows to a host that is cut off', function () {
   let vip: string
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 1 })
+    lab = await startSwarm({ hosts: 3, managers: 1, heartbeat: '1s' })
     ;[first, second, third] = [lab.host(1), lab.host(2), lab.host(3)]
-    await first.docker('swarm', 'update', '--dispatcher-heartbeat', '1s')
     await loadNetworkImages(lab)
     await first.docker('network', 'create', '-d', 'overlay', 'back')
     const service = (...args: string[]): Promise<string> =>

@@ -41,10 +41,8 @@ describe('requests while a swarm moves', function () {
     )
 
   before(async () => {
-    lab = await startSwarm({ hosts: 4, managers: 3 })
+    lab = await startSwarm({ hosts: 4, managers: 3, heartbeat: '5s' })
     ;[first, second, remote] = [lab.host(1), lab.host(2), lab.host(4)]
-    // The default. A host that is slow because of this load must not count as down.
-    await first.docker('swarm', 'update', '--dispatcher-heartbeat', '5s')
     const archive = join(lab.folder, 'nginx.tar')
     writeFileSync(archive, await busyboxArchive([await nginxImage('nginx:1', '1'), await nginxImage('nginx:2', '2')]))
     await Promise.all(lab.hosts.map((host) => host.docker('load', '-q', '-i', archive)))

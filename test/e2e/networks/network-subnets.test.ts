@@ -5,7 +5,7 @@ import { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { eventually } from '../../support/eventually.js'
-import { converged, recipes } from '../../lab/swarm.js'
+import { converged, initSwarm, recipes } from '../../lab/swarm.js'
 
 /** Two hosts that are connected to the subnets that the swarm would choose first. */
 describe("subnets of a swarm's networks", function () {
@@ -30,7 +30,7 @@ describe("subnets of a swarm's networks", function () {
       await host.runOk('ip', ['link', 'set', device, 'up'])
     }
     await Promise.all(lab.hosts.map((host) => host.startDaemon()))
-    await manager.docker('swarm', 'init', '--advertise-addr', manager.ipv4)
+    await initSwarm(manager, '--advertise-addr', manager.ipv4)
     await worker.docker(
       'swarm',
       'join',

@@ -16,7 +16,7 @@ describe('networks of a swarm', function () {
     first.docker('service', 'create', '-d', '--no-resolve-image', ...args)
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 1 })
+    lab = await startSwarm({ hosts: 3, managers: 1, heartbeat: '1s' })
     first = lab.host(1)
     await loadNetworkImages(lab)
     await first.docker('network', 'create', '-d', 'overlay', 'back')

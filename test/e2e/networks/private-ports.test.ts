@@ -20,7 +20,6 @@ describe('private ports, while a swarm is upgraded from 0.4.0', function () {
     this.timeout(600_000)
     lab = await startSwarm({ hosts: 2, managers: 1, daemon: await earlierDaemon('0.4.0') })
     ;[manager, worker] = [lab.host(1), lab.host(2)]
-    await manager.skep('swarm', 'update', '--dispatcher-heartbeat', '10s')
     await loadNetworkImages(lab)
   })
   afterEach(async function () {

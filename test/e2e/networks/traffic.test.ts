@@ -34,10 +34,8 @@ describe('traffic checks', function () {
   const sockets: Socket[] = []
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 1 })
+    lab = await startSwarm({ hosts: 3, managers: 1, heartbeat: '5s' })
     ;[first, second, third] = [lab.host(1), lab.host(2), lab.host(3)]
-    // A node that a busy machine lets miss its heartbeats would lose its tasks.
-    await first.skep('swarm', 'update', '--dispatcher-heartbeat', '5s')
     await first.skep('network', 'create', '-d', 'overlay', 'back')
     db = new CheckedService(lab, 'db')
     await db.create(

@@ -53,9 +53,8 @@ describe('tasks on other nodes, through a manager', function () {
   }
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 2 })
+    lab = await startSwarm({ hosts: 3, managers: 2, heartbeat: '10s' })
     ;[leader, follower, worker] = [lab.host(1), lab.host(2), lab.host(3)]
-    await leader.docker('swarm', 'update', '--dispatcher-heartbeat', '10s')
     // As behind NAT, nobody can connect to the worker.
     await worker.runOk('nft', ['-f', '-'], {
       input: `table inet nat-like { chain input { type filter hook input priority -10; iifname != lo tcp flags syn / syn,ack drop; }; }\n`,

@@ -15,8 +15,6 @@ describe('automatic scaling', function () {
   before(async () => {
     directory = mkdtempSync(join(tmpdir(), 'skep-autoscale-'))
     lab = await startSwarm({ hosts: 2, managers: 1 })
-    // A slow node must not count as down, which would replace its tasks.
-    await lab.host(1).skep('swarm', 'update', '--dispatcher-heartbeat', '5s')
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)

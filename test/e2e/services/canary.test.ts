@@ -68,7 +68,6 @@ describe('canaries on two hosts', function () {
   before(async () => {
     lab = await startSwarm({ hosts: 2, managers: 1 })
     manager = lab.host(1)
-    await manager.skep('swarm', 'update', '--dispatcher-heartbeat', '5s')
     const archive = join(lab.folder, 'failing.tar')
     const command = ['nc', '-ll', '-p', '80', '-e', 'sh', '-c', answerWith500]
     writeFileSync(archive, await busyboxArchive([{ name: 'web:failing', command }]))

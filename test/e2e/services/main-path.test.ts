@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { containerIds, converged, printLogs, startLab } from '../../lab/swarm.js'
+import { containerIds, converged, initSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { waitForPages } from '../../support/http/published-page.js'
 
@@ -36,7 +36,7 @@ describe('the main path of stacks and services', function () {
   before(async () => {
     lab = await startLab(1)
     manager = lab.host(1)
-    await manager.skep('swarm', 'init')
+    await initSwarm(manager)
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)

@@ -20,7 +20,6 @@ describe('services that are ready by their port', function () {
   before(async () => {
     lab = await startSwarm({ hosts: 1, managers: 1 })
     host = lab.host(1)
-    await host.skep('swarm', 'update', '--dispatcher-heartbeat', '20s')
     await host.skep('network', 'create', '-d', 'overlay', 'back')
     const flags = ['--label', 'skep.ready=port', '--network', 'back', '--rollback-monitor', '100ms']
     // Nothing listens on 443.

@@ -61,7 +61,6 @@ describe('a node that was drained and is active again', function () {
     const even = { h1: 1, h2: 1, h3: 1 }
     let load: HttpLoad | undefined
     try {
-      await manager.skep('swarm', 'update', '--dispatcher-heartbeat', '20s')
       await setAvailability('drain')
       await createEchoService(manager, 'app', `${name}=3000`, '--replicas', '3')
       await countTasks()

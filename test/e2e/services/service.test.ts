@@ -28,7 +28,7 @@ describe('a service on three hosts', function () {
   let manager: LabHost
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 1 })
+    lab = await startSwarm({ hosts: 3, managers: 1, heartbeat: '1s' })
     manager = lab.host(1)
   })
   afterEach(async function () {

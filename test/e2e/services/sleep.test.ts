@@ -44,7 +44,6 @@ describe('sleeping services on a manager and a worker', function () {
   before(async () => {
     lab = await startSwarm({ hosts: 2, managers: 1 })
     ;[manager, worker] = [lab.host(1), lab.host(2)]
-    await manager.skep('swarm', 'update', '--dispatcher-heartbeat', '5s')
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)

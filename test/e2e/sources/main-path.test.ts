@@ -32,7 +32,6 @@ describe('the main path of following a git repository', function () {
   before(async () => {
     lab = await startSwarm({ hosts: 1, managers: 1, flags: ['--insecure-registry', '0.0.0.0/0'] })
     host = lab.host(1)
-    await host.skep('swarm', 'update', '--dispatcher-heartbeat', '20s')
     forge = await LabForge.start(host)
   })
   afterEach(async function () {

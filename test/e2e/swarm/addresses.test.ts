@@ -214,7 +214,7 @@ describe('addresses of nodes', function () {
   })
 
   it('may change on one manager of three, and on two at once', async () => {
-    lab = await startSwarm({ hosts: 3, managers: 3 })
+    lab = await startSwarm({ hosts: 3, managers: 3, heartbeat: '1s' })
     const [one, two, three] = [lab.host(1), lab.host(2), lab.host(3)]
     await changeAddress(one, one.ipv4, '10.77.0.11')
     await nodesAt(one, ['10.77.0.11', two.ipv4, three.ipv4])

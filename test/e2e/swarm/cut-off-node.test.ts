@@ -14,9 +14,8 @@ describe('a worker that is cut off', function () {
   let manager: LabHost
   let worker: LabHost
   before(async () => {
-    lab = await startSwarm({ hosts: 2, managers: 1 })
+    lab = await startSwarm({ hosts: 2, managers: 1, heartbeat: '2s' })
     ;[manager, worker] = [lab.host(1), lab.host(2)]
-    await manager.docker('swarm', 'update', '--dispatcher-heartbeat', '2s')
     await manager.docker('network', 'create', '-d', 'overlay', 'back')
   })
   after(() => lab?.close())

@@ -28,7 +28,7 @@ describe('a leader that fails', function () {
   let replicas = 3
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 3 })
+    lab = await startSwarm({ hosts: 3, managers: 3, heartbeat: '1s' })
     await lab
       .host(1)
       .docker('service', 'create', '-d', '--name', 'web', '--replicas', '3', '--stop-grace-period', '2s', 'web:1')

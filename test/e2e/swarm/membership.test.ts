@@ -163,7 +163,7 @@ describe('the roles of nodes', function () {
   let lab: Lab
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 1 })
+    lab = await startSwarm({ hosts: 3, managers: 1, heartbeat: '1s' })
     await lab
       .host(1)
       .docker('service', 'create', '-d', '--name', 'web', '--replicas', '3', '--stop-grace-period', '2s', 'web:1')

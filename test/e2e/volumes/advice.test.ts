@@ -101,7 +101,7 @@ describe('the commands that problems and refusals about data print', function ()
   }
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 1 })
+    lab = await startSwarm({ hosts: 3, managers: 1, heartbeat: '1s' })
     manager = lab.host(1)
     writeFileSync(pathOf('restic.env'), 'RESTIC_PASSWORD=correct horse\n')
     await createCheapRepository(pathOf('unmounted/repository'))

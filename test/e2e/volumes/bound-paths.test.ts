@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
 import { builtDaemon, type LabHost } from '../../lab/lab-host.js'
-import { converged, joinSwarm, printLogs, spread, startLab, tasks } from '../../lab/swarm.js'
+import { converged, initSwarm, joinSwarm, printLogs, spread, startLab, tasks } from '../../lab/swarm.js'
 import { followAdvice } from '../../support/advice.js'
 
 /** Lab hosts share the machine's files. This gives the second its own directory in place of the project. */
@@ -32,7 +32,7 @@ describe('a stack that binds paths of one host', function () {
       export: { ...common, volumes: [`${project}/db/dumps/last:/last:ro`] },
     }
     writeFileSync(join(lab.folder, 'shop.yml'), JSON.stringify({ services }))
-    await first.skep('swarm', 'init')
+    await initSwarm(first)
     await joinSwarm(lab.host(2), first)
   })
   afterEach(async function () {

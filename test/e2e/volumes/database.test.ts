@@ -33,7 +33,7 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
 
   before(async () => {
     const daemon = isInHistory('0.4.0') ? await earlierDaemon('0.4.0') : undefined
-    lab = await startSwarm({ hosts: 3, managers: 3, daemon })
+    lab = await startSwarm({ hosts: 3, managers: 3, heartbeat: '1s', daemon })
     const first = lab.host(1)
     const archive = join(lab.folder, 'postgres.tar')
     writeFileSync(archive, await busyboxArchive([postgresImage('postgres')]))

@@ -51,7 +51,7 @@ describe("a database under its users' mistakes", function () {
   let shop: Shop
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 1 })
+    lab = await startSwarm({ hosts: 3, managers: 1, heartbeat: '1s' })
     shop = new Shop(lab)
     await shop.open()
   })

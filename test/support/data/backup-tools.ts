@@ -14,9 +14,6 @@ export function backupToolOrSkip(context: Mocha.Context, name: 'rclone' | 'resti
   return skipWithout(context, name, fromCondaForge)
 }
 
-/** The `x-backup` of a stack that no scheduled backup or drill may disturb, at whatever time of day its test runs. */
-export const rareSchedules = { schedule: '0 3 29 2 *', test: '0 5 29 2 *' }
-
 /** For a server that is started with `s3ServerArguments`. */
 export const s3Credentials =
   'RESTIC_PASSWORD=correct horse\nAWS_ACCESS_KEY_ID=test-key-id\nAWS_SECRET_ACCESS_KEY=test-key-secret\n'

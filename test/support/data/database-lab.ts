@@ -38,7 +38,7 @@ export class DatabaseLab implements AsyncDisposable {
 
   static async start(options: DatabaseLabOptions = {}): Promise<DatabaseLab> {
     const { managers = 1, daemonFlags: flags = [], disks = [], daemon = builtDaemon } = options
-    const started = new DatabaseLab(await startSwarm({ hosts: 3, managers, flags, disks, daemon }))
+    const started = new DatabaseLab(await startSwarm({ hosts: 3, managers, heartbeat: '3s', flags, disks, daemon }))
     try {
       await started.createDatabase(options)
       return started
@@ -76,8 +76,6 @@ export class DatabaseLab implements AsyncDisposable {
 
   private async createDatabase({ scale, mountOptions = [], serviceFlags = [] }: DatabaseLabOptions): Promise<void> {
     const { lab, manager } = this
-    // On a busy machine, a copy must not make a node miss its heartbeats.
-    await manager.docker('swarm', 'update', '--dispatcher-heartbeat', '3s')
     const archive = join(lab.folder, 'postgres.tar')
     writeFileSync(archive, await busyboxArchive([postgresImage('postgres')]))
     await Promise.all(lab.hosts.slice(1).map((host) => host.docker('load', '-q', '-i', archive)))

@@ -7,10 +7,9 @@ const timeoutMs = 120_000
 
 /** Three hosts with the default heartbeat, and a service `web` with a published port. */
 export async function startWebSwarm(managers: number, options: Pick<LabOptions, 'daemon'> = {}): Promise<Lab> {
-  const lab = await startSwarm({ hosts: 3, managers, flags: ['--log-level', 'info'], ...options })
+  const lab = await startSwarm({ hosts: 3, managers, heartbeat: '5s', flags: ['--log-level', 'info'], ...options })
   try {
     const first = lab.host(1)
-    await first.docker('swarm', 'update', '--dispatcher-heartbeat', '5s')
     await first.docker(
       ...['service', 'create', '-d', '--no-resolve-image', '--name', 'web', '--replicas', '0'],
       ...['--stop-grace-period', '0s', '-p', '8080:80', 'web:1'],

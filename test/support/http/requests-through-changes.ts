@@ -46,8 +46,6 @@ export interface ChangesResult {
 /** Sends requests through all three managers of a lab while the swarm changes in every way that should lose none. */
 export async function sendRequestsThroughChanges(lab: Lab, options: ChangesOptions): Promise<ChangesResult> {
   const first = lab.host(1)
-  // A daemon has to be back before its tasks are replaced, which would end their WebSockets.
-  await first.skep('swarm', 'update', '--dispatcher-heartbeat', '20s')
   await createCertificate(first, 'tls-1')
   await createEchoService(first, 'app', `${name}=3000 cert=tls-1`, '--replicas', '3')
   await createEchoService(first, 'single', `${singleName}=3000`, '--constraint', 'node.hostname==h1')
