@@ -71,12 +71,13 @@ describe('a moment of volumes', function () {
       log: nullLogger,
       engine: {
         findVolumesBeside: (name) => engine.findVolumesBeside(name),
-        async whileWritersFrozen(names, signal, work) {
+        async whileWritersFrozen(names, signal, work, pauseMaxMs) {
           await hooks.beforePause?.()
-          return engine.whileWritersFrozen(names, signal, async (count) => {
+          const hookedWork: typeof work = async (freeze) => {
             await hooks.inPause?.()
-            return work(count)
-          })
+            return work(freeze)
+          }
+          return engine.whileWritersFrozen(names, signal, hookedWork, pauseMaxMs)
         },
       },
     })
@@ -96,6 +97,8 @@ describe('a moment of volumes', function () {
   }
   const switchOf = (name: string) => engine.context.cgroups.thawSwitch(cgroupPath(engine.context, engine.find(name)))
   const isFrozen = (name: string): boolean => readFileSync(switchOf(name).file, 'utf8').trim() !== switchOf(name).value
+  const freezeByHand = (name: string): Promise<unknown> =>
+    eventually('it is frozen', () => engine.context.cgroups.tryFreeze(cgroupPath(engine.context, engine.find(name))))
   const leftovers = (): string[] => readdirSync(join(volumes.root, '.moments'))
 
   for (const [fileSystem, method] of [
@@ -289,7 +292,7 @@ describe('a moment of volumes', function () {
       await run('db', ['data:/data'])
       const script = `import { startThawGuard } from '#engine/kernel/thaw-guard.js'
         await startThawGuard([JSON.parse(process.argv[1])]); process.kill(process.pid, 'SIGKILL')`
-      await engine.context.cgroups.setFrozen(cgroupPath(engine.context, engine.find('db')), true)
+      await freezeByHand('db')
       const flags = ['--import', 'tsx', '--input-type=module', '-e', script]
       await once(spawn(process.execPath, [...flags, JSON.stringify(switchOf('db'))], { stdio: 'inherit' }), 'exit')
       await eventually('it is thawed', () => !isFrozen('db'))
@@ -317,7 +320,7 @@ describe('a moment of volumes', function () {
     it('thaws and removes copies at the next start', async () => {
       await run('db', ['data:/data'])
       const abandoned = await openMoments().capture('data', never)
-      await engine.context.cgroups.setFrozen(cgroupPath(engine.context, engine.find('db')), true)
+      await freezeByHand('db')
       await host.close()
       await open()
       await openMoments().recover()

@@ -73,7 +73,7 @@ export class Container {
   isOomReported = false
   /** The number of ended runs and failed starts since the daemon's start, which identifies a run. */
   endedRuns = 0
-  /** Set while the daemon keeps it frozen for a copy. Resolves when that ends. */
+  /** Set while the daemon freezes it, or keeps it frozen for a copy. Resolves when that ends. */
   thawed: Promise<void> | undefined
   /** How often, and for how long in all, the daemon has frozen it for a copy. */
   freezes = 0

@@ -51,6 +51,7 @@ import { retireContainer, reviveContainer } from './life/retire.js'
 import { cgroupPath } from './life/set-up.js'
 import { startContainer } from './life/start.js'
 import { startRestarting } from './life/start-restarting.js'
+import type { Freeze } from './life/freeze.js'
 import { killContainer, pauseContainer, stopContainer, unpauseContainer, type StopOptions } from './life/stop.js'
 import { superviseContainers } from './life/supervision.js'
 import { probeTraffic } from './life/traffic-probe.js'
@@ -387,9 +388,10 @@ export class Engine implements AsyncDisposable {
   whileWritersFrozen<T>(
     names: readonly string[],
     signal: AbortSignal,
-    work: (frozenCount: number) => Promise<T>,
+    work: (freeze: Freeze) => Promise<T>,
+    pauseMaxMs?: number,
   ): Promise<T> {
-    return whileWritersFrozen(this.context, names, signal, work)
+    return whileWritersFrozen(this.context, names, signal, work, pauseMaxMs)
   }
 
   async rename(ref: string, name: string): Promise<void> {

@@ -2,11 +2,12 @@ import { mkdir, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { anySignal, unlessAborted } from '#base/abort.js'
 import { must } from '#base/assert.js'
-import { conflict, StatusError } from '#base/errors.js'
+import { conflict, errorCodeOf, messageOf, StatusError } from '#base/errors.js'
 import { goDuration } from '#base/human-duration.js'
 import type { IdSource } from '#base/id.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
-import { maxPauseLabel, parseMaxPauseMs } from '#model/data/backup-labels.js'
+import { defaultPauseMaxMs, maxPauseLabel, parseMaxPauseMs } from '#model/data/backup-labels.js'
+import type { Freeze } from '../containers/life/freeze.js'
 import { checkNoLinks, TooLargeError, type BoundSource } from './capture/bound-source.js'
 import { CaptureSeries } from './capture/capture-series.js'
 import type { CaptureDeps, CaptureMethod, Capturer } from './capture/capturer.js'
@@ -19,7 +20,6 @@ import { surveyTree, type TreeSurvey } from './tree-size.js'
 import type { VolumeStore } from './volume-store.js'
 import { resolveInRoot } from '../snapshot/resolve-in-root.js'
 
-const defaultPauseMaxMs = 30_000
 const lockCheckEveryMs = 100
 
 /** Beside the volumes, because reflinks stay within a file system. No volume's name begins with a dot. */
@@ -62,7 +62,8 @@ export interface VolumeWriters {
   whileWritersFrozen<T>(
     names: readonly string[],
     signal: AbortSignal,
-    work: (frozenCount: number) => Promise<T>,
+    work: (freeze: Freeze) => Promise<T>,
+    pauseMaxMs?: number,
   ): Promise<T>
 }
 
@@ -216,8 +217,12 @@ export class VolumeMoments {
       const volume = moving.get(name) ?? new MovingVolume(this.deps, join(folder, name))
       moving.set(name, volume)
       // A host that cannot freeze containers can still move their volumes.
-      const interruptWriters = (): Promise<boolean> =>
-        engine.whileWritersFrozen([name], call.signal, () => Promise.resolve(true)).catch(() => false)
+      const interruptWriters = async (): Promise<boolean> => {
+        const pauseMaxMs = parsePauseMax(name, volumes.labelsOf(name))
+        return engine
+          .whileWritersFrozen([name], call.signal, () => Promise.resolve(true), pauseMaxMs)
+          .catch(() => false)
+      }
       return volume.send(call, { source: volumes.folder(name), ...(!isLast && { interruptWriters }) })
     }
     return {
@@ -262,7 +267,7 @@ export class VolumeMoments {
       await this.use(capture, name, async (source) => {
         const once = capture.isKept ? undefined : { bound: capture.bound.get(name), isMeasured: capture.isMeasured }
         capturers.set(name, await series.chooseCapturer(name, source, volumes.isPlainFolder(name), once))
-        const interruptWriters = (): Promise<boolean> => this.freeze(capture, [name], () => Promise.resolve(true))
+        const interruptWriters = (): Promise<boolean> => this.interruptWriters(capture, name)
         const onMissed = (path: string): void => {
           log.error('a full comparison has found a change that copies had missed', { volume: name, path })
           series.mismatch.note(
@@ -302,14 +307,26 @@ export class VolumeMoments {
     }
   }
 
-  private async freeze<T>(capture: Capture, names: string[], work: (frozenCount: number) => Promise<T>): Promise<T> {
+  /** See `TrackedPass`. If the disk is too slow just now, it may have recovered by the last pass. */
+  private async interruptWriters(capture: Capture, name: string): Promise<boolean> {
+    try {
+      return await this.freeze(capture, [name], () => Promise.resolve(true))
+    } catch (thrown) {
+      if (errorCodeOf(thrown) !== 'pause-limit') throw thrown
+      capture.pauseMs += capture.pauseMaxMs
+      return false
+    }
+  }
+
+  private async freeze<T>(capture: Capture, names: string[], work: (freeze: Freeze) => Promise<T>): Promise<T> {
     const { engine, clock } = this.deps
     let startMs: number | undefined
     const written = names.flatMap((name) => capture.bound.get(name)?.mountedAs ?? name)
-    const result = await engine.whileWritersFrozen(written, capture.signal, (frozenCount) => {
-      if (frozenCount > 0) startMs = clock.monotonicMs()
-      return work(frozenCount)
-    })
+    const timedWork = (freeze: Freeze): Promise<T> => {
+      if (freeze.containerCount > 0) startMs = clock.monotonicMs() - freeze.waitedMs
+      return work(freeze)
+    }
+    const result = await engine.whileWritersFrozen(written, capture.signal, timedWork, capture.pauseMaxMs)
     if (startMs !== undefined) capture.pauseMs += clock.monotonicMs() - startMs
     return result
   }
@@ -318,23 +335,12 @@ export class VolumeMoments {
   private async copyUnderPause(capture: Capture, copy: CopyVolume): Promise<number> {
     const { clock } = this.deps
     const { names, pauseMaxMs } = capture
-    const [first = ''] = names
-    const path = capture.bound.get(first)?.mountedAs[0]
-    const subject = path ?? `volume ${first}`
-    const label = path === undefined ? "the volume's label" : 'a volume in its place that has the label'
     let copied: Promise<void> | undefined
-    const paused = this.freeze(capture, names, async (frozenCount) => {
+    const paused = this.freeze(capture, names, async ({ containerCount, waitedMs }) => {
       const timeMs = clock.nowMs()
       const late = new AbortController()
-      const giveUp = (): void =>
-        late.abort(
-          new StatusError(
-            'conflict',
-            `the copy of ${subject} was given up after a pause of ${goDuration(pauseMaxMs * 1e6)}: allow more with ${label} ${maxPauseLabel}, stop its containers, or keep the data root on xfs or btrfs`,
-            { errorCode: 'pause-limit' },
-          ),
-        )
-      const timer = frozenCount > 0 ? clock.setTimer(pauseMaxMs, giveUp) : undefined
+      const giveUp = (): void => late.abort(pauseLimitError(capture))
+      const timer = containerCount > 0 ? clock.setTimer(Math.max(0, pauseMaxMs - waitedMs), giveUp) : undefined
       const signal = anySignal(capture.signal, late.signal)
       try {
         // The containers go on even if the copy hangs in the kernel.
@@ -345,7 +351,13 @@ export class VolumeMoments {
       }
       return timeMs
     })
-    return paused.finally(() => copied?.catch(() => undefined))
+    try {
+      return await paused
+    } catch (thrown) {
+      throw !copied && errorCodeOf(thrown) === 'pause-limit' ? pauseLimitError(capture, thrown) : thrown
+    } finally {
+      await copied?.catch(() => undefined)
+    }
   }
 
   private async copyAll(capture: Capture, copy: CopyVolume, signal: AbortSignal): Promise<void> {
@@ -368,6 +380,17 @@ export class VolumeMoments {
       this.deps.log.warn('cannot remove a copy of volumes', { folder, err }),
     )
   }
+}
+
+/** `freezeFailure` is given if the time was up before the copy could begin. */
+function pauseLimitError({ names: [first = ''], bound, pauseMaxMs }: Capture, freezeFailure?: unknown): StatusError {
+  const path = bound.get(first)?.mountedAs[0]
+  const label = `${path === undefined ? "the volume's label" : 'a volume in its place that has the label'} ${maxPauseLabel}`
+  const givenUp = `the copy of ${path ?? `volume ${first}`} was given up after a pause of ${goDuration(pauseMaxMs * 1e6)}`
+  const message = freezeFailure
+    ? `${givenUp}: ${messageOf(freezeFailure)}. Allow more with ${label}`
+    : `${givenUp}: allow more with ${label}, stop its containers, or keep the data root on xfs or btrfs`
+  return new StatusError('conflict', message, { errorCode: 'pause-limit' })
 }
 
 const holderOf = (id: string): string => `backup-${id}`

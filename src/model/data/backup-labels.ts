@@ -16,6 +16,8 @@ export const BackupLabel = {
 
 /** For how many seconds a copy of the volume may pause containers. It can be changed on an existing volume. */
 export const maxPauseLabel = 'skep.max-pause-seconds'
+/** The limit without that label, and for a freeze that is not for a copy. */
+export const defaultPauseMaxMs = 30_000
 
 /** The schedule that stands for none, whatever the other labels say. */
 export const scheduleOff = 'off'

@@ -48,6 +48,11 @@ export class CountedClock implements Clock {
     fire()
   }
 
+  /** Moves the monotonic time forward. No timer fires sooner for that. */
+  skip(ms: number): void {
+    this.skippedMs += ms
+  }
+
   /** Each pending timer, with the stack of the call that set it. */
   get pending(): string[] {
     return [...this.set].map(({ setBy }) => setBy.stack ?? '')

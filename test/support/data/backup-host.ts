@@ -50,7 +50,7 @@ export class BackupHost {
       whileWritersFrozen: (names, _signal, work) => {
         this.onFreeze(names)
         this.isFrozen = true
-        return work(0).finally(() => (this.isFrozen = false))
+        return work({ containerCount: 0, waitedMs: 0 }).finally(() => (this.isFrozen = false))
       },
     }
     this.volumes = volumes

@@ -119,7 +119,10 @@ export class MoveNode {
       clock,
       ids: idSource(systemRng),
       log,
-      engine: { findVolumesBeside: (name) => [name], whileWritersFrozen: (_names, _signal, work) => work(0) },
+      engine: {
+        findVolumesBeside: (name) => [name],
+        whileWritersFrozen: (_names, _signal, work) => work({ containerCount: 0, waitedMs: 0 }),
+      },
     })
     await moments.recover()
     this.moments = moments

@@ -89,7 +89,7 @@ export async function writeArchive(
       const owner = options.ownedByUser ? ownerOf(context, container) : undefined
       const job = { archive: received.archive, keepKinds: options.keepKinds, ...(owner && { owner }) }
       const unpackThere = (): Promise<void> => unpack(tree.plan, path, job)
-      await (tree.running ? whileFrozen(context, container, unpackThere) : unpackThere())
+      await (tree.running ? whileFrozen(context, container, unpackThere, { signal }) : unpackThere())
     })
   } catch (thrown) {
     if (thrown instanceof TarError) throw invalid(`cannot unpack the archive: ${thrown.message}`, thrown)

@@ -33,7 +33,7 @@ export async function commitContainer(
       },
       signal,
     )
-  const id = await (options.pause ? whileFrozen(context, container, commit) : container.exclusive(commit))
+  const id = await (options.pause ? whileFrozen(context, container, commit, { signal }) : container.exclusive(commit))
   context.events.publish(
     'container',
     'commit',

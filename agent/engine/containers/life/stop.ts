@@ -7,6 +7,7 @@ import type { Container } from '../container.js'
 import { ContainerStatus } from '../container-state.js'
 import type { EngineContext } from '../context.js'
 import { saveWithRetry } from '../late-record.js'
+import { whileAllFrozen } from './freeze.js'
 import { cgroupPath } from './set-up.js'
 import { signalNumber } from '../signals.js'
 
@@ -81,17 +82,18 @@ export async function killContainer(context: EngineContext, container: Container
   await container.waitUntilIdle()
 }
 
-/** Freezes all processes. Throws `conflict` if it does not run. */
+/** Freezes all processes. Throws `conflict` if it does not run, or does not freeze in time. */
 export function pauseContainer(context: EngineContext, container: Container): Promise<void> {
   return container.exclusive(async () => {
     if (container.status === ContainerStatus.paused) throw conflict(`Container ${container.id} is already paused`)
     if (container.status !== ContainerStatus.running) throw conflict(`Container ${container.id} is not running`)
-    await context.cgroups.setFrozen(cgroupPath(context, container), true)
-    // It may have ended before it was frozen.
-    if (container.status !== ContainerStatus.running) return
-    container.move(ContainerStatus.paused)
-    await saveWithRetry(context, container)
-    context.events.publish('container', 'pause', container.id, container.eventAttributes())
+    await whileAllFrozen(context, [container], async () => {
+      // It may have ended before it was frozen.
+      if (container.status !== ContainerStatus.running) return
+      container.move(ContainerStatus.paused)
+      await saveWithRetry(context, container)
+      context.events.publish('container', 'pause', container.id, container.eventAttributes())
+    })
   })
 }
 
@@ -104,8 +106,7 @@ export function unpauseContainer(context: EngineContext, container: Container): 
 }
 
 async function thaw(context: EngineContext, container: Container): Promise<void> {
-  await context.cgroups.setFrozen(cgroupPath(context, container), false)
-  if (container.status !== ContainerStatus.paused) return
+  context.cgroups.thaw(cgroupPath(context, container))
   container.move(ContainerStatus.running)
   await saveWithRetry(context, container)
   context.events.publish('container', 'unpause', container.id, container.eventAttributes())

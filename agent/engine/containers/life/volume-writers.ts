@@ -4,7 +4,7 @@ import { cleanPath } from '#model/data/task-data.js'
 import type { Container } from '../container.js'
 import type { MountRecord } from '../container-record.js'
 import type { EngineContext } from '../context.js'
-import { whileAllFrozen } from './freeze.js'
+import { whileAllFrozen, type Freeze } from './freeze.js'
 
 /** The volumes that a container can write to, also through a bind mount of a directory in one. */
 function writtenVolumes(context: EngineContext, { record }: Container): string[] {
@@ -48,13 +48,15 @@ export function findVolumesBeside(context: EngineContext, name: string): string[
 
 /**
  * Runs `work` while no container writes to these volumes or paths: the running writers are frozen together, and others wait
- * with their start. A stop or any other change of a frozen container waits too. `work` learns how many are frozen.
+ * with their start. A stop or any other change of a frozen container waits too.
+ * Throws like `whileAllFrozen`.
  */
 export async function whileWritersFrozen<T>(
   context: EngineContext,
   names: readonly string[],
   signal: AbortSignal,
-  work: (frozenCount: number) => Promise<T>,
+  work: (freeze: Freeze) => Promise<T>,
+  pauseMaxMs?: number,
 ): Promise<T> {
   const findWriters = (): Container[] =>
     context.store
@@ -80,8 +82,7 @@ export async function whileWritersFrozen<T>(
       const hold = { names, released }
       context.volumeHolds.add(hold)
       try {
-        const frozenCount = writers.filter(({ status }) => status === 'running').length
-        return await whileAllFrozen(context, writers, () => work(frozenCount))
+        return await whileAllFrozen(context, writers, work, { signal, pauseMaxMs })
       } finally {
         context.volumeHolds.delete(hold)
       }

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
-import { join, posix } from 'node:path'
+import { dirname, join, posix } from 'node:path'
 import { delay, type Clock } from '#base/clock.js'
 import { conflict, errnoOf } from '#base/errors.js'
 import { isWritable } from '#sys/files.js'
@@ -64,27 +64,37 @@ export class Cgroups {
     }
   }
 
-  /** Freezes or thaws all processes of the group. Resolves when the kernel is done. */
-  async setFrozen(path: string, frozen: boolean): Promise<void> {
+  /**
+   * Asks the kernel to freeze the group, and says whether all its processes are frozen. One that waits for a disk is
+   * frozen only when its system call ends, so repeat this until it is true. The request holds until `thaw`.
+   */
+  tryFreeze(path: string): boolean {
     if (this.mode.isForbidden)
       throw conflict(
         'containers cannot be paused without cgroups; skepd without root has them if it runs as a service of "systemctl --user" on a host with cgroups of version 2',
       )
+    const { file } = this.thawSwitch(path)
     if (this.mode.version === 2) {
-      const folder = join(this.root, path)
-      writeFileSync(join(folder, 'cgroup.freeze'), frozen ? '1' : '0')
-      await this.waitUntil(() =>
-        readFileSync(join(folder, 'cgroup.events'), 'utf8').includes(`frozen ${frozen ? 1 : 0}`),
-      )
-      return
+      writeFileSync(file, '1')
+      return readFileSync(join(dirname(file), 'cgroup.events'), 'utf8').includes('frozen 1')
     }
-    const state = join(this.hierarchy('freezer'), path, 'freezer.state')
-    const wanted = frozen ? 'FROZEN' : 'THAWED'
-    await this.waitUntil(() => {
-      // A v1 group that gets a new process during the change stays FREEZING until the state is written again.
-      writeFileSync(state, wanted)
-      return readFileSync(state, 'utf8').trim() === wanted
-    })
+    // A v1 group that gets a new process during the change stays FREEZING until the state is written again.
+    writeFileSync(file, 'FROZEN')
+    return readFileSync(file, 'utf8').trim() === 'FROZEN'
+  }
+
+  /** Ends a freeze, also one that is not complete. Unlike freezing, that takes effect at once. */
+  thaw(path: string): void {
+    if (this.mode.isForbidden) return
+    const { file, value } = this.thawSwitch(path)
+    writeFileSync(file, value)
+  }
+
+  /** False from the first `tryFreeze` on. */
+  isThawed(path: string): boolean {
+    if (this.mode.isForbidden) return true
+    const { file, value } = this.thawSwitch(path)
+    return readFileSync(file, 'utf8').trim() === value
   }
 
   /** For `startThawGuard`. */
@@ -202,13 +212,6 @@ export class Cgroups {
       }
     }
     throw new Error(`this host has no cgroup hierarchy for ${controllers.join(' or ')}`)
-  }
-
-  private async waitUntil(condition: () => boolean): Promise<void> {
-    for (let tries = 0; !condition(); tries++) {
-      if (tries >= removalTriesMax) throw new Error('the kernel did not freeze or thaw the container in time')
-      await delay(this.clock, removalRetryMs)
-    }
   }
 }
 
