@@ -128,6 +128,19 @@ describe("a node's kept data", function () {
       }
     })
 
+    it('stays frozen for as long as the leader repeats its order', async () => {
+      const clock = new ManualClock()
+      await host.start(clock)
+      await host.prepare('a')
+      for (let orders = 0; orders < 3; orders++) {
+        await freeze('a')
+        await clock.advance(frozenMaxMs - 1)
+      }
+      assert.equal(host.isFrozen, true)
+      await finish('a')
+      assert.deepEqual([host.isFrozen, host.listIds()], [false, ['a']])
+    })
+
     for (const consumes of [false, true])
       it(`has both moments whole wherever the daemon dies in a rollback that ${consumes ? 'renames' : 'copies'}`, async () => {
         for (let moments = 0, hasDied = true; hasDied; moments++) {

@@ -20,7 +20,7 @@ export interface KeepAttemptDeps extends KeepPlanDeps {
 
 /** The first passes of the other nodes may take this long. */
 export const preparedMaxMs = 3600_000
-/** Containers wait this long for the other nodes to freeze, and for a leader that may have died. */
+/** Frozen containers wait this long for a leader that may have died. It repeats its order while other nodes freeze. */
 export const frozenMaxMs = 10_000
 const writeBackEveryMs = 200
 
@@ -37,6 +37,8 @@ export class KeepAttempt {
   private readonly frozen = createLatch()
   private readonly mayThaw = createLatch()
   private limit: Timer | undefined
+  /** Is set while the attempt waits for the leader. */
+  private restartLimit: (() => void) | undefined
 
   constructor(
     private readonly deps: KeepAttemptDeps,
@@ -46,7 +48,7 @@ export class KeepAttempt {
   ) {
     this.ended = this.run()
       .catch((thrown: unknown) => Promise.reject(explainFullDisk(thrown, 'the snapshot')))
-      .finally(() => this.limit?.cancel())
+      .finally(() => this.cancelLimit())
   }
 
   waitUntilPrepared(): Promise<void> {
@@ -54,6 +56,7 @@ export class KeepAttempt {
   }
 
   freeze(): Promise<void> {
+    this.restartLimit?.()
     this.mayFreeze.release()
     return Promise.race([this.ended, this.frozen.promise])
   }
@@ -145,8 +148,17 @@ export class KeepAttempt {
 
   private async waitForLeader(word: Promise<void>, limitMs: number): Promise<void> {
     const giveUp = (): void => this.aborter.abort(voidAttempt('the leader or another node has not gone on in time'))
-    this.limit = this.deps.clock.setTimer(limitMs, giveUp)
+    this.restartLimit = () => {
+      this.limit?.cancel()
+      this.limit = this.deps.clock.setTimer(limitMs, giveUp)
+    }
+    this.restartLimit()
     await word
-    this.limit.cancel()
+    this.cancelLimit()
+  }
+
+  private cancelLimit(): void {
+    this.limit?.cancel()
+    this.restartLimit = undefined
   }
 }

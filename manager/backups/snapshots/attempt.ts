@@ -1,5 +1,6 @@
 import { anySignal } from '#base/abort.js'
 import { humanSize } from '#base/byte-size.js'
+import { delay } from '#base/clock.js'
 import { conflict, errorCodeOf, kindOf, StatusError, unavailable } from '#base/errors.js'
 import type { BackupJobKind, OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
 import { snapshotKeptForMs, type StackSnapshot } from '#model/backups/stack-snapshot.js'
@@ -18,6 +19,8 @@ import { changeBytesMax } from '../../stacks/record.js'
 export type SnapshotDeps = LoopDeps & AskDeps
 
 const progressPeriodMs = 2_000
+/** A frozen node thaws after 10 s without an order, and a node with a slow disk may need longer to freeze. */
+const repeatFreezeEveryMs = 3_000
 
 /** One attempt to have all nodes keep a stack's data from the same moment. */
 export class SnapshotAttempt {
@@ -62,19 +65,40 @@ export class SnapshotAttempt {
     }))
     const askedAtMs = deps.clock.nowMs()
     // No node thaws before all have frozen, so no part has a write that depends on one that another part lacks.
-    if (listSnapshotNodes(snapshot).length > 1) await this.runOnAll('freezeKeep', () => ({ keptId }))
+    if (listSnapshotNodes(snapshot).length > 1) await this.freezeAll()
     const results = await this.runOnAll('finishKeep', () => ({ keptId }))
     // The nodes know the moment best, but their clocks may be wrong.
     const frozenAtMs = Math.max(askedAtMs, ...results.map(({ timeMs }) => timeMs))
     return { results, timeMs: Math.floor(Math.min(frozenAtMs, deps.clock.nowMs())) }
   }
 
+  private async freezeAll(): Promise<void> {
+    const { snapshot, deps } = this
+    const order = { keptId: snapshot.keptId }
+    const ended = new AbortController()
+    const repeatOrder = async (nodeId: string): Promise<void> => {
+      const { signal } = ended
+      for (;;) {
+        await delay(deps.clock, repeatFreezeEveryMs, signal)
+        // A node that has given up says so when it is asked to finish.
+        await runBackupJob(deps, nodeId, 'freezeKeep', order, { signal }).catch(() => undefined)
+      }
+    }
+    const repeating = Promise.allSettled(listSnapshotNodes(snapshot).map(({ nodeId }) => repeatOrder(nodeId)))
+    try {
+      await this.runOnAll('freezeKeep', () => order)
+    } finally {
+      ended.abort()
+      await repeating
+    }
+  }
+
   private finish(tx: WriteTx, present: StackSnapshot, results: readonly NodeResult[], timeMs: number): void {
     const { stack, cause, description } = present
     const placed = withPresentPlaces(tx, present)
     const hasMoved = placed.description.data.some(({ nodeId }, at) => nodeId !== description.data[at]?.nodeId)
-    const delay = hasMoved ? 'its data has moved meanwhile' : findDelay(tx, present)
-    if (delay !== undefined) throw unavailable(delay)
+    const obstacle = hasMoved ? 'its data has moved meanwhile' : findDelay(tx, present)
+    if (obstacle !== undefined) throw unavailable(obstacle)
     // A fork must not get the earlier code with migrated data, and it is no reason to hold up the original's deployment.
     const later = tx.get('stack', stack)?.revisions.find((one) => one.number > description.revision && !one.isScaling)
     if (cause === 'fork' && later)

@@ -1,5 +1,7 @@
 import { strict as assert } from 'node:assert'
+import { frozenMaxMs } from '#agent/data/backups/keep-attempt.js'
 import { unavailable } from '#base/errors.js'
+import { createLatch } from '#base/latch.js'
 import { dropSnapshot, startSnapshot } from '#manager/backups/rules/snapshots.js'
 import { snapshotKeptForMs } from '#model/backups/stack-snapshot.js'
 import type { NodeId } from '#model/ids.js'
@@ -17,6 +19,26 @@ describe("the leader's loop for snapshots", () => {
     await world.deploy(upgrade)
     assert.match(world.asked.join(' '), /^(prepareKeep ){2}(freezeKeep )+finishKeep finishKeep$/)
     assert.deepEqual(world.states(), ['2 kept'])
+  })
+
+  it('repeats the order to a frozen node while another one is slow to freeze', async () => {
+    await using world = await startSpread()
+    const { clock } = world.manager
+    const slowDisk = createLatch()
+    let orderedAtMs = 0
+    world.hooks.freezeKeep = async (nodeId) => {
+      if (nodeId === 'n2') await slowDisk.promise
+      else orderedAtMs = clock.nowMs()
+      return undefined
+    }
+    await world.deploy(upgrade)
+    for (let seconds = 0; seconds < 20; seconds += 5) {
+      await world.manager.pass(5_000, 1_000)
+      assert.ok(clock.nowMs() - orderedAtMs < frozenMaxMs / 2)
+    }
+    slowDisk.release()
+    await world.settle()
+    assert.deepEqual([world.states(), world.running('db')], [['2 kept'], ['db:2']])
   })
 
   it('begins again under a new leader if only one node has finished', async () => {
