@@ -2,7 +2,7 @@ import type { Clock } from '#base/clock.js'
 import type { Challenge } from './challenge.js'
 import { basicHeader, fingerprint, type Credentials } from './credentials.js'
 import { ContentMismatchError, RegistryError } from './errors.js'
-import { printable, problemsOf } from './refusal.js'
+import { errorOfAnswer, printable, problemsOf } from './refusal.js'
 import { redirectsMax, redirectStatuses } from './redirects.js'
 import { dropBody, readBody, type Answer, type Call } from './transport.js'
 
@@ -146,7 +146,9 @@ export class Authorizer {
   }
 
   /** Why the server refused a token, in Docker's words. */
-  private refusal({ status, body: { statusMessage = '' } }: Answer, body: Buffer, realm: URL): RegistryError {
+  private refusal(answer: Answer, body: Buffer, realm: URL): RegistryError {
+    const { status } = answer
+    const { statusMessage = '' } = answer.body
     const problems = problemsOf(body)
     const why = problems.map(({ code, message }) => `${code.toLowerCase().replaceAll('_', ' ')}: ${message}`).join(', ')
     const isAnonymous = basicHeader(this.credentials) === undefined && !this.credentials.identityToken
@@ -156,10 +158,11 @@ export class Authorizer {
     }
     const method = this.credentials.identityToken ? 'POST' : 'GET'
     const said = why === '' ? printable(body.toString('utf8').trim()).slice(0, bodyCharactersMax) : why
-    return new RegistryError(
-      status,
+    return errorOfAnswer(
+      answer,
       status === 401 ? [{ code: 'UNAUTHORIZED', message: why }] : problems,
       `failed to authorize: failed to fetch ${isAnonymous ? 'anonymous' : 'oauth'} token: unexpected status from ${method} request to ${realm.origin}${realm.pathname}: ${status} ${statusMessage}${said === '' ? '' : `: ${said}`}`,
+      this.deps.tokens.clock.nowMs(),
     )
   }
 

@@ -6,8 +6,9 @@ import { parseChallenges } from './challenge.js'
 import type { Credentials } from './credentials.js'
 import type { Endpoint } from './endpoints.js'
 import { ConnectionError, ContentMismatchError, isOutage, RegistryError } from './errors.js'
+import type { ManifestCache } from './manifest-cache.js'
 import { redirectsMax, redirectStatuses } from './redirects.js'
-import { refusalOf } from './refusal.js'
+import { askedWaitMaxMs, refusalOf } from './refusal.js'
 import { dropBody, type Answer, type Call, type Transport, type Trust } from './transport.js'
 import type { TrustStore } from './trust-store.js'
 
@@ -15,13 +16,12 @@ import type { TrustStore } from './trust-store.js'
 const attemptsMax = 4
 const retryInitialMs = 250
 const retryMaximumMs = 5_000
-/** The longest that a user's request waits for a registry that asks for a pause. */
-const askedWaitMaxMs = 60_000
 
 export interface ClientDeps {
   transport: Pick<Transport, 'send'>
   trust: Pick<TrustStore, 'of'>
   tokens: TokenCache
+  manifests: ManifestCache
   clock: Clock
   rng: Rng
 }
@@ -44,6 +44,7 @@ export interface Ask {
 /** One address of a registry, with certain credentials and scopes. */
 export class RegistryClient {
   readonly authorizer: Authorizer
+  readonly manifests: ManifestCache
   readonly clock: Clock
   readonly rng: Rng
   /** Whether a server has answered. */
@@ -56,6 +57,7 @@ export class RegistryClient {
     private readonly credentials: Credentials,
     scopes: readonly string[],
   ) {
+    this.manifests = deps.manifests
     this.clock = deps.clock
     this.rng = deps.rng
     // Credentials are for the registry, not for its mirrors.
@@ -180,13 +182,13 @@ export class RegistryClient {
   }
 }
 
-/** Whether another attempt may succeed. */
+/** Whether another attempt may succeed soon. None is made before the time that the registry has named. */
 export function mayPass(thrown: unknown): boolean {
-  if (thrown instanceof RegistryError) return thrown.passing
+  if (thrown instanceof RegistryError) return thrown.passing && askedToWait(thrown) <= askedWaitMaxMs
   return thrown instanceof ConnectionError && !thrown.neverConnected
 }
 
 /** How long the registry asks to wait, in milliseconds. */
 export function askedToWait(thrown: unknown): number {
-  return thrown instanceof RegistryError ? Math.min(askedWaitMaxMs, thrown.retryAfterMs ?? 0) : 0
+  return thrown instanceof RegistryError ? (thrown.retryAfterMs ?? 0) : 0
 }

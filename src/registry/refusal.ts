@@ -1,3 +1,4 @@
+import { goDuration } from '#base/human-duration.js'
 import { parseChallenges } from './challenge.js'
 import { RegistryError, type RegistryProblem } from './errors.js'
 import { readBody, type Answer } from './transport.js'
@@ -5,6 +6,8 @@ import { readBody, type Answer } from './transport.js'
 const refusalBytesMax = 64 * 1024
 const textLengthMax = 1_000
 const retryAfterMaxMs = 24 * 3_600_000
+/** The longest that a user's request waits for a registry that asks for a pause. */
+export const askedWaitMaxMs = 60_000
 
 /** Converts a failed answer to an error, and reads its body. */
 export async function refusalOf(answer: Answer, clockNowMs: number): Promise<RegistryError> {
@@ -21,12 +24,33 @@ export async function refusalOf(answer: Answer, clockNowMs: number): Promise<Reg
     if (scoped) found.unshift({ code: 'DENIED', message: 'requested access to the resource is denied' })
     else if (found.length === 0) found.push({ code: 'UNAUTHORIZED', message: 'authentication required' })
   }
+  // Docker Hub explains its pull limit in plain text: https://docs.docker.com/docker-hub/usage/pulls/
+  if (
+    status === 429 &&
+    found.length === 0 &&
+    body.length > 0 &&
+    answer.headers['content-type']?.startsWith('text/plain')
+  )
+    found.push({ code: 'TOOMANYREQUESTS', message: printable(body.toString('utf8').trim()) })
   const problems = found.slice(0, scopedOnly(found))
   const message =
     problems.length > 0
       ? problems.map(({ code, message: words }) => `${code.toLowerCase().replaceAll('_', ' ')}: ${words}`).join(', ')
       : `received unexpected HTTP status: ${status} ${answer.body.statusMessage ?? ''}`.trimEnd()
-  return new RegistryError(status, problems, message, retryAfterMs(answer.headers['retry-after'], clockNowMs))
+  return errorOfAnswer(answer, problems, message, clockNowMs)
+}
+
+/** The error with the answer's `Retry-After`. A pause that no request waits for is also named in the text. */
+export function errorOfAnswer(
+  { status, headers }: Answer,
+  problems: readonly RegistryProblem[],
+  message: string,
+  clockNowMs: number,
+): RegistryError {
+  const waitMs = retryAfterMs(headers['retry-after'], clockNowMs)
+  if (waitMs === undefined || waitMs <= askedWaitMaxMs) return new RegistryError(status, problems, message, waitMs)
+  const wait = goDuration(Math.ceil(waitMs / 1000) * 1e9)
+  return new RegistryError(status, problems, `${message} (try again in ${wait})`, waitMs)
 }
 
 /** A denied scope explains all other errors. */

@@ -1,6 +1,7 @@
 import { seededRng } from '#base/rng.js'
 import { TokenCache } from '#registry/authorizer.js'
 import { RegistryClient } from '#registry/client.js'
+import { ManifestCache } from '#registry/manifest-cache.js'
 import { Transport } from '#registry/transport.js'
 import { TrustStore } from '#registry/trust-store.js'
 import { systemClock } from '#sys/system-clock.js'
@@ -11,7 +12,13 @@ export class TestRegistryClient implements Disposable {
   readonly client: RegistryClient
 
   constructor(host: string) {
-    const deps = { transport: this.transport, trust: new TrustStore([]), clock: systemClock, rng: seededRng(1) }
+    const deps = {
+      transport: this.transport,
+      trust: new TrustStore([]),
+      manifests: new ManifestCache(),
+      clock: systemClock,
+      rng: seededRng(1),
+    }
     const endpoint = { origin: `http://${host}`, prefix: '', mirror: false, insecure: true }
     this.client = new RegistryClient({ ...deps, tokens: new TokenCache(systemClock) }, endpoint, {}, [])
   }

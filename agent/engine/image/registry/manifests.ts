@@ -24,6 +24,7 @@ import { StatusError } from '#base/errors.js'
 import { downloadBlob } from './blob-download.js'
 import type { RegistryClient } from '#registry/client.js'
 import { ContentMismatchError, RegistryError } from '#registry/errors.js'
+import type { RawManifest } from '#registry/manifest-cache.js'
 import { dropBody, readBody } from '#registry/transport.js'
 
 /** A manifest or index from a registry, verified by its digest. */
@@ -66,10 +67,11 @@ const configTypes: readonly string[] = [
 /** The media type of the configuration, which distinguishes plugins from images. */
 export const pluginConfigType = 'application/vnd.docker.plugin.v1+json'
 const nestingMax = 3
+const notImplemented = 501
 
 /**
- * Gets it by tag or digest. Throws errors of `RegistryClient.ask`, and `ContentMismatchError` if the digest does not
- * match.
+ * Gets it by tag or digest. One that was downloaded lately costs only a HEAD. Throws errors of `RegistryClient.ask`, and
+ * `ContentMismatchError` if the digest does not match.
  */
 export async function fetchManifest(
   client: RegistryClient,
@@ -77,8 +79,25 @@ export async function fetchManifest(
   tagOrDigest: string,
   signal: AbortSignal,
 ): Promise<Fetched> {
-  const url = client.url(`${repository}/manifests/${tagOrDigest}`)
-  const answer = await client.ask(url, {
+  const { data, digest, type } = await client.manifests.get({
+    url: manifestUrl(client, repository, tagOrDigest),
+    readDigest: () => readDigest(client, repository, tagOrDigest, signal),
+    download: () => downloadManifest(client, repository, tagOrDigest, signal),
+    signal,
+  })
+  return readDocument(data, digest, type)
+}
+
+const manifestUrl = (client: RegistryClient, repository: string, tagOrDigest: string): URL =>
+  client.url(`${repository}/manifests/${tagOrDigest}`)
+
+async function downloadManifest(
+  client: RegistryClient,
+  repository: string,
+  tagOrDigest: string,
+  signal: AbortSignal,
+): Promise<RawManifest> {
+  const answer = await client.ask(manifestUrl(client, repository, tagOrDigest), {
     headers: { Accept: accepted.join(', ') },
     verified: isDigest(tagOrDigest),
     signal,
@@ -98,7 +117,7 @@ export async function fetchManifest(
       `${client.endpoint.origin} has ${repository}:${tagOrDigest} as an image of manifest version 2, schema 1, which is not supported any more: push it again with a current client`,
     )
   }
-  return readDocument(data, digest, type)
+  return { data, digest, type }
 }
 
 /** Parses a verified manifest or index. `type` is the registry's word for documents that do not name their own. */
@@ -230,10 +249,7 @@ export function platformsOf({ manifests }: Index): Platform[] {
   )
 }
 
-/**
- * The manifest's digest. Throws like `fetchManifest`. It asks with HEAD (OCI distribution specification, "Checking if content
- * exists in the registry"), which Docker Hub does not count as a pull: https://docs.docker.com/docker-hub/usage/pulls/
- */
+/** The manifest's digest, if possible without a download. Throws like `fetchManifest`. */
 export async function checkManifest(
   client: RegistryClient,
   repository: string,
@@ -241,15 +257,37 @@ export async function checkManifest(
   signal: AbortSignal,
   noRetry = false,
 ): Promise<Digest> {
-  const url = client.url(`${repository}/manifests/${tagOrDigest}`)
+  const digest = await readDigest(client, repository, tagOrDigest, signal, noRetry)
+  if (digest !== undefined) return digest
+  const { data, digest: downloaded, type } = await downloadManifest(client, repository, tagOrDigest, signal)
+  return readDocument(data, downloaded, type).descriptor.digest
+}
+
+/**
+ * Asks with HEAD (OCI distribution specification, "Checking if content exists in the registry"), which Docker Hub does
+ * not count as a pull. Undefined if a GET has to follow: only its answer has the reason for a refusal, and older
+ * registries name no digest.
+ */
+async function readDigest(
+  client: RegistryClient,
+  repository: string,
+  tagOrDigest: string,
+  signal: AbortSignal,
+  noRetry = false,
+): Promise<Digest | undefined> {
   try {
-    const answer = await client.ask(url, { method: 'HEAD', headers: { Accept: accepted.join(', ') }, noRetry, signal })
+    const answer = await client.ask(manifestUrl(client, repository, tagOrDigest), {
+      method: 'HEAD',
+      headers: { Accept: accepted.join(', ') },
+      verified: isDigest(tagOrDigest),
+      noRetry,
+      signal,
+    })
     dropBody(answer)
     const digest = isDigest(tagOrDigest) ? tagOrDigest : answer.headers['docker-content-digest']
-    if (isDigest(digest)) return digest
+    return isDigest(digest) ? digest : undefined
   } catch (thrown) {
-    if (!(thrown instanceof RegistryError) || thrown.passing) throw thrown
+    if (!(thrown instanceof RegistryError) || (thrown.passing && thrown.status !== notImplemented)) throw thrown
+    return undefined
   }
-  // Only the answer to a GET has the reason for a refusal, and older registries name no digest.
-  return (await fetchManifest(client, repository, tagOrDigest, signal)).descriptor.digest
 }

@@ -14,6 +14,7 @@ import { familiarName, familiarRepository, withDefaultTag, type Reference } from
 import type { ImageTrust } from '../trust/image-trust.js'
 import { noCredentials, TokenCache } from '#registry/authorizer.js'
 import { RegistryClient, type ClientDeps } from '#registry/client.js'
+import { ManifestCache } from '#registry/manifest-cache.js'
 import { anonymous, type Credentials } from '#registry/credentials.js'
 import { Endpoints, hubDomain, type Endpoint, type RegistrySettings } from '#registry/endpoints.js'
 import { ConnectionError, explain, explainRead, RegistryError } from '#registry/errors.js'
@@ -87,6 +88,7 @@ export class Registries implements Disposable {
       transport: this.transport,
       trust: new TrustStore(options.certificates),
       tokens: new TokenCache(deps.clock),
+      manifests: new ManifestCache(),
       clock: deps.clock,
       rng: deps.rng,
     }

@@ -3,6 +3,7 @@ import { invalid, StatusError, type ErrorKind } from '#base/errors.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
 import { noCredentials, TokenCache } from '#registry/authorizer.js'
 import { RegistryClient, type Ask } from '#registry/client.js'
+import { ManifestCache } from '#registry/manifest-cache.js'
 import { credentialsOf } from '#registry/credentials.js'
 import { Endpoints } from '#registry/endpoints.js'
 import { ConnectionError, ContentMismatchError, RegistryError } from '#registry/errors.js'
@@ -49,6 +50,7 @@ export class DocumentRepository {
       // Certificates are always verified, with the authorities of Node.js, which include NODE_EXTRA_CA_CERTS.
       trust: { of: () => Promise.resolve({ id: 'default', insecure: false }) },
       tokens: new TokenCache(clock),
+      manifests: new ManifestCache(),
       clock,
       rng: systemRng,
     }

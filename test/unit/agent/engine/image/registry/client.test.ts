@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
 import { TokenCache } from '#registry/authorizer.js'
 import { RegistryClient } from '#registry/client.js'
+import { ManifestCache } from '#registry/manifest-cache.js'
 import type { Credentials } from '#registry/credentials.js'
 import { Endpoints } from '#registry/endpoints.js'
 import { connectionError, explainRead } from '#registry/errors.js'
@@ -42,7 +43,14 @@ function clientOf(domain: string, replies: Record<string, (call: Call) => Reply>
   }
   const [endpoint] = new Endpoints({ mirrors: [], insecure: [] }).of(domain)
   assert(endpoint)
-  const deps = { transport: { send }, trust, tokens: new TokenCache(clock), clock, rng: seededRng(1) }
+  const deps = {
+    transport: { send },
+    trust,
+    tokens: new TokenCache(clock),
+    manifests: new ManifestCache(),
+    clock,
+    rng: seededRng(1),
+  }
   return { client: new RegistryClient(deps, endpoint, credentials, ['repository:a:pull']), sent, certificates }
 }
 
