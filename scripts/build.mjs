@@ -173,7 +173,7 @@ for (const name of bundles)
 const kept = existsSync(join(out, 'inputs.json')) ? JSON.parse(readFileSync(join(out, 'inputs.json'), 'utf8')) : {}
 writeFileSync(join(staging, 'inputs.json'), JSON.stringify({ ...kept, ...inputs }))
 // Load every native package once, so that a broken copy fails the build and not the first start. Other systems
-// cannot run the daemon, and Windows lacks one of the packages.
+// cannot run the daemon.
 const require = createRequire(join(staging, 'package.json'))
 if (process.platform === 'linux') for (const name of needed) require(name)
 install()

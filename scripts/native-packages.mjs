@@ -5,7 +5,7 @@ import { findComponents } from './licences/components.mjs'
 import { collectLicences } from './licences/notices.mjs'
 
 /** Packages that load a .node file. */
-export const native = ['koffi', 'lmdb', 'node-unix-socket']
+export const native = ['koffi', 'lmdb']
 
 /** @param {string} directory */
 const readManifest = (directory) => JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'))

@@ -3,17 +3,6 @@
 
 /** @typedef {Omit<import('./components.mjs').Component, 'notices'> & { texts: string[] }} Embedded */
 
-/**
- * Most crates offer a choice of licences. skep takes them under Apache's.
- * @type {(name: string, version?: string, license?: string, texts?: string[]) => Embedded}
- */
-const crate = (name, version, license = 'Apache-2.0', texts = []) => ({
-  name,
-  version,
-  license,
-  texts,
-  purl: `pkg:cargo/${name}${version === undefined ? '' : `@${version}`}`,
-})
 /** @type {(name: string, url: string, license: string, texts?: string[]) => Embedded} */
 const project = (name, url, license, texts = []) => ({ name, url, license, texts })
 
@@ -55,7 +44,7 @@ export const inPackages = {
 
 /**
  * What is compiled into the native module of an npm package. The key has the version, so that an update fails the build
- * until somebody has looked at the new binding.gyp or Cargo.toml. Without `texts`, the package has the licence file.
+ * until somebody has looked at the new binding.gyp. Without `texts`, the package has the licence file.
  * @type {Record<string, Embedded[]>}
  */
 export const inNativeModules = {
@@ -66,22 +55,4 @@ export const inNativeModules = {
     project('V8 headers for fast API calls', 'https://v8.dev', 'BSD-3-Clause', ['v8.txt']),
   ],
   'msgpackr-extract@3.0.7': [],
-  // The versions are those that the binary names. It does not name the others.
-  'node-unix-socket@0.2.7': [
-    { ...project('Rust standard library', 'https://github.com/rust-lang/rust', 'Apache-2.0'), version: '1.81.0' },
-    crate('addr2line', '0.22.0'),
-    crate('bitflags'),
-    crate('ctor'),
-    crate('gimli', '0.29.0'),
-    crate('hashbrown', '0.14.5'),
-    crate('libc'),
-    crate('memoffset', undefined, 'MIT', ['memoffset.txt']),
-    crate('miniz_oxide', '0.7.4'),
-    crate('napi', '2.10.0', 'MIT', ['napi-rs.txt']),
-    crate('napi-sys', undefined, 'MIT', ['napi-rs.txt']),
-    crate('nix', undefined, 'MIT', ['nix.txt']),
-    crate('once_cell', '1.10.0'),
-    crate('rustc-demangle', '0.1.24'),
-    crate('thread_local', '1.1.4'),
-  ],
 }

@@ -10,11 +10,10 @@ import { join } from 'node:path'
  * @property {boolean} [optional]
  * @property {string[]} [os]
  * @property {string[]} [cpu]
- * @property {string[]} [libc]
  * @property {Record<string, string>} [optionalDependencies]
  */
 
-export const lockPath = join(import.meta.dirname, '../../package-lock.json')
+const lockPath = join(import.meta.dirname, '../../package-lock.json')
 
 /** @returns {{ packages: Record<string, LockEntry> }} */
 export const readLock = () => JSON.parse(readFileSync(lockPath, 'utf8'))
@@ -32,7 +31,7 @@ export function requireChecksums(components) {
       throw new Error(`${name} ${version} is installed, but package-lock.json does not list it. Run "npm ci".`)
     if (locked.some(([, { integrity }]) => !integrity))
       throw new Error(
-        `package-lock.json has no checksum for ${name} ${version}, so no package may contain it. Run "node scripts/complete-lock.mjs" with a registry that has it.`,
+        `package-lock.json has no checksum for ${name} ${version}, so no package may contain it. Restore the file with "git checkout package-lock.json".`,
       )
   }
 }

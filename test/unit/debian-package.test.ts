@@ -71,7 +71,7 @@ withPrograms(
   it('is not made with the binaries of another CPU', async () => {
     const { listPackagesWithoutBinary } = await load('../native-packages')
     assert.deepEqual(listPackagesWithoutBinary(root, process.arch), [])
-    assert.equal(listPackagesWithoutBinary(root, process.arch === 'x64' ? 'arm64' : 'x64').length, 3)
+    assert.equal(listPackagesWithoutBinary(root, process.arch === 'x64' ? 'arm64' : 'x64').length, 2)
   })
 
   it('gets the line endings of Linux from a clone on Windows', async () => {

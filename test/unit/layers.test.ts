@@ -292,7 +292,7 @@ const externalInPure: Record<string, readonly string[]> = {
 }
 
 /** Packages that only one directory may use. */
-const owners: Record<string, string> = { koffi: 'agent/engine/kernel', 'node-unix-socket': 'agent/engine/kernel' }
+const owners: Record<string, string> = { koffi: 'agent/engine/kernel' }
 
 const root = resolve(import.meta.dirname, '../..')
 const layerNames = Object.keys(layers).sort((a, b) => b.length - a.length)

@@ -29,7 +29,7 @@ describe('the licence notices in dist/', () => {
     assertHasNotices(text, listNativePackages())
     for (const path of ['lmdb/libraries/liblmdb/LICENSE', 'lmdb/libraries/liblmdb/COPYRIGHT', 'lz4/lib/LICENSE'])
       assert.ok(text.includes(read(`node_modules/lmdb/dependencies/${path}`).trim()), path)
-    for (const author of ['Martin Hedenfalk', 'nix-rust Authors', 'LongYinan']) assert.ok(text.includes(author), author)
+    assert.ok(text.includes('Martin Hedenfalk'))
   })
 
   it('cover the source files that are generated or adapted from other projects', async () => {

@@ -1,8 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { once } from 'node:events'
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { exec, type ExecResult } from '#sys/exec.js'
@@ -16,7 +13,7 @@ describe('the checksums of what ships', function () {
   const at = (path: string): string => join(directory, path)
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), 'skep-checksums-'))
-    for (const path of ['complete-lock.mjs', 'download-node.mjs', 'package/checksums.mjs'])
+    for (const path of ['download-node.mjs', 'package/checksums.mjs'])
       cpSync(join(repositoryRoot, 'scripts', path), at(`scripts/${path}`))
   })
   afterEach(() => rmSync(directory, { recursive: true }))
@@ -25,10 +22,19 @@ describe('the checksums of what ships', function () {
   const runNode = (words: string[], variables: NodeJS.ProcessEnv = {}): Promise<ExecResult> =>
     exec(process.execPath, words, { cwd: directory, env: { PATH: process.env['PATH'], HOME: directory, ...variables } })
 
-  it('are in the lock file, except for the binaries that the registry lacked', () => {
+  it('are all in the lock file', () => {
     const unchecked = Object.entries(readLock().packages).filter(([path, { integrity }]) => path !== '' && !integrity)
     assert.deepEqual(
-      unchecked.map(([path]) => path).filter((path) => !/\/node-unix-socket-(darwin-|linux-arm)/.test(path)),
+      unchecked.map(([path]) => path),
+      [],
+    )
+  })
+
+  it('cover the binaries of every system, which npm leaves out if its registry lacks them', () => {
+    const { packages } = readLock()
+    const optional = Object.values(packages).flatMap((entry) => Object.keys(entry.optionalDependencies ?? {}))
+    assert.deepEqual(
+      optional.filter((name) => !packages[`node_modules/${name}`]),
       [],
     )
   })
@@ -48,34 +54,10 @@ describe('the checksums of what ships', function () {
       checks.requireChecksums([{ name: 'Node.js' }, { name, version, purl: `pkg:npm/${name}@${version}` }])
     ship('a', '1.0.0')
     assert.throws(() => ship('a', '1.0.1'), /a 1.0.1 is installed, but package-lock.json does not list it/)
-    const refusal = /no checksum for a-linux-arm64-gnu 1.0.0, .* "node scripts\/complete-lock.mjs"/
+    const refusal = /no checksum for a-linux-arm64-gnu 1.0.0, so no package may contain it/
     assert.throws(() => ship('a-linux-arm64-gnu', '1.0.0'), refusal)
     checks.requireBinaryChecksums('x64')
     assert.throws(() => checks.requireBinaryChecksums('arm64'), refusal)
-  })
-
-  it('come from the registry, and are left out where it has none', async () => {
-    const known = { name: 'a-linux-arm64', version: '1.0.0', dist: { integrity: 'sha512-known' } }
-    const registry = createServer(({ url }, response) => {
-      const versions = { name: known.name, 'dist-tags': { latest: '1.0.0' }, versions: { '1.0.0': known } }
-      response.writeHead(url === `/${known.name}` ? 200 : 404).end(JSON.stringify(versions))
-    })
-    await once(registry.listen(0, '127.0.0.1'), 'listening')
-    const optionalDependencies = { 'a-darwin-x64': '1.0.0', 'a-linux-arm64': '1.0.0' }
-    writeLock({ 'node_modules/a': { optionalDependencies }, 'node_modules/a-linux-arm64': { version: '1.0.0' } })
-    const { code, stderr } = await runNode(['scripts/complete-lock.mjs'], {
-      npm_config_registry: `http://127.0.0.1:${(registry.address() as AddressInfo).port}`,
-      npm_config_update_notifier: 'false',
-    }).finally(() => registry.close())
-    assert.equal(code, 0, stderr)
-    const entry = { version: '1.0.0', optional: true }
-    assert.deepEqual(JSON.parse(readFileSync(at('package-lock.json'), 'utf8')), {
-      packages: {
-        'node_modules/a': { optionalDependencies },
-        'node_modules/a-darwin-x64': { ...entry, cpu: ['x64'], os: ['darwin'] },
-        'node_modules/a-linux-arm64': { ...entry, integrity: 'sha512-known', cpu: ['arm64'], os: ['linux'] },
-      },
-    })
   })
 
   it('keep another program from becoming the Node.js of the packages', async () => {

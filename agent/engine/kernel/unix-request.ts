@@ -1,19 +1,10 @@
 import { closeSync } from 'node:fs'
-import { syscall, withDetail } from './ffi.js'
+import { withDetail } from './ffi.js'
 import { setSocketOption, solSocket, SocketOption } from './socket.js'
-import { connectTo, openUnixSocket, receive } from './unix-socket.js'
-
-const send = syscall<[number, Uint8Array, number, number]>(
-  'ssize_t send(int fd, const void *data, size_t length, int flags)',
-)
-const shutdown = syscall<[number, number]>('int shutdown(int fd, int how)')
+import { connectTo, endWriting, noSignal, openUnixSocket, receive, send } from './unix-socket.js'
 
 const stream = 1
 const closeOnExec = 0o2000000
-/** MSG_NOSIGNAL */
-const noSignal = 0x4000
-/** SHUT_WR */
-const writing = 1
 const answerBytesMax = 1024 * 1024
 
 /**
@@ -31,7 +22,7 @@ export function requestAtOnce(path: string, text: string, timeoutMs: number): st
     return withDetail(path, () => {
       const bytes = Buffer.from(text)
       for (let sent = 0; sent < bytes.length; ) sent += send(fd, bytes.subarray(sent), bytes.length - sent, noSignal)
-      shutdown(fd, writing)
+      endWriting(fd)
       const chunks: Buffer[] = []
       let size = 0
       for (;;) {

@@ -8,7 +8,15 @@ const connect = syscall<[number, Uint8Array, number]>('int connect(int fd, const
 export const receive = syscall<[number, Uint8Array, number, number]>(
   'ssize_t recv(int fd, void *data, size_t length, int flags)',
 )
+export const send = syscall<[number, Uint8Array, number, number]>(
+  'ssize_t send(int fd, const void *data, size_t length, int flags)',
+)
+const shutdown = syscall<[number, number]>('int shutdown(int fd, int how)')
 
+/** MSG_NOSIGNAL */
+export const noSignal = 0x4000
+/** SHUT_WR */
+const writing = 1
 const unixFamily = 1
 /** `sun_path` has 108 bytes with the zero at its end. */
 const socketPathBytesMax = 107
@@ -29,4 +37,9 @@ export function connectTo(fd: number, path: string): void {
   } finally {
     if (folder !== undefined) closeSync(folder)
   }
+}
+
+/** Closes our direction of a connection. The other side reads the end, and can continue sending. */
+export function endWriting(fd: number): void {
+  shutdown(fd, writing)
 }

@@ -74,7 +74,7 @@ describe(`the client's package, installed with npm${windowsNode ? ' and run by W
       'skep',
       'skep.LICENSES.txt',
     ])
-    assert.doesNotMatch(readFileSync(at('npm/bin/skep'), 'latin1'), /require\("(koffi|lmdb|node-unix-socket)"\)/)
+    assert.doesNotMatch(readFileSync(at('npm/bin/skep'), 'latin1'), /require\("(koffi|lmdb)"\)/)
   })
 
   it('says what to do without a swarm, with a host that lacks ssh://, and with an old Node.js', async () => {

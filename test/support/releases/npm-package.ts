@@ -4,7 +4,7 @@ import { execOk } from '#sys/exec.js'
 import { repositoryRoot } from '../../lab/lab-paths.js'
 
 /** The packages that the built programs load. */
-const native = ['koffi', 'lmdb', 'node-unix-socket']
+const native = ['koffi', 'lmdb']
 
 /**
  * Packs what `npm pack` does and unpacks it into `node_modules` of a project, beside links to the packages that it

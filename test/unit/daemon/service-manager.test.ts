@@ -2,10 +2,10 @@ import { strict as assert } from 'node:assert'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { DgramSocket } from 'node-unix-socket'
 import { ServiceManager } from '#daemon/service-manager.js'
 import { eventually } from '../../support/eventually.js'
 import { ManualClock } from '../../support/clocks/manual-clock.js'
+import { PacketPeer } from '../../support/packet-sockets.js'
 
 describe('the service manager', () => {
   const warnings: string[] = []
@@ -18,30 +18,26 @@ describe('the service manager', () => {
   }
   const folder = mkdtempSync(join(tmpdir(), 'notify-'))
   const path = join(folder, 'notify')
-  const received: string[] = []
-  const socket = new DgramSocket()
-  before(() => {
-    socket.on('data', (data: Buffer) => received.push(String(data)))
-    socket.bind(path)
-  })
-  after(() => {
-    socket.close()
-    rmSync(folder, { recursive: true })
-  })
+  let socket: PacketPeer
+  const received = (): string[] => socket.read().map(String)
   beforeEach(() => {
     warnings.length = 0
-    received.length = 0
+    socket = PacketPeer.bind('datagram', path)
   })
+  afterEach(() => socket.close())
+  after(() => rmSync(folder, { recursive: true }))
 
   it('is notified by the daemon of its start, reload and end, and never by child processes', async () => {
     const environment = { NOTIFY_SOCKET: path, WATCHDOG_USEC: '0', WATCHDOG_PID: '1', PATH: '/bin' }
     using manager = new ServiceManager(environment, new ManualClock(), log)
     assert.deepEqual(environment, { PATH: '/bin' })
     await manager.ready()
-    await manager.reportReload(async () => received.push('(reload)'))
+    let reloads = 0
+    await manager.reportReload(async () => reloads++)
+    assert.equal(reloads, 1)
     await manager.reportStopping(15_000)
-    await eventually('all messages arrived', () => received.length === 5)
-    const [ready, reload, ...others] = received.filter((one) => one !== '(reload)')
+    await eventually('all messages arrived', () => received().length === 4)
+    const [ready, reload, ...others] = received()
     assert.equal(ready, 'READY=1')
     assert.match(reload ?? '', /^RELOADING=1\nMONOTONIC_USEC=\d+$/)
     assert.deepEqual(others, ['READY=1', 'STOPPING=1\nEXTEND_TIMEOUT_USEC=15000000'])
@@ -54,11 +50,11 @@ describe('the service manager', () => {
     await clock.advance(60_000)
     await manager.ready()
     await clock.advance(59_999)
-    await eventually('it is ready', () => received.length === 1)
+    await eventually('it is ready', () => received().length === 1)
     await clock.advance(1)
     await clock.advance(60_000)
-    await eventually('two signs arrived', () => received.length === 3)
-    assert.deepEqual(received, ['READY=1', 'WATCHDOG=1', 'WATCHDOG=1'])
+    await eventually('two signs arrived', () => received().length === 3)
+    assert.deepEqual(received(), ['READY=1', 'WATCHDOG=1', 'WATCHDOG=1'])
     manager[Symbol.dispose]()
     assert.equal(clock.pendingTimers, 0)
   })

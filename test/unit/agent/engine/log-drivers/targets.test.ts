@@ -7,7 +7,6 @@ import { join } from 'node:path'
 import { createServer as createTlsServer } from 'node:tls'
 import { gunzipSync } from 'node:zlib'
 import { decode, decodeMulti, encode } from '@msgpack/msgpack'
-import { DgramSocket } from 'node-unix-socket'
 import type { Clock } from '#base/clock.js'
 import { deliveryOf } from '#engine/log-drivers/delivery.js'
 import type { LogLine } from '#engine/log-drivers/log-line.js'
@@ -34,6 +33,7 @@ import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
 import { eventually } from '#test/support/eventually.js'
+import { PacketPeer } from '#test/support/packet-sockets.js'
 
 const context: LogContext = {
   id: 'abcdef0123456789'.repeat(4),
@@ -163,14 +163,11 @@ describe('a log driver', () => {
     await send('syslog', { 'syslog-address': `unix://${join(where, 's')}` }, [line('one')])
     await eventually('it arrived', () => unix.received().toString().endsWith(': one\n'))
 
-    const datagrams: Buffer[] = []
-    const socket = new DgramSocket()
-    socket.on('data', (data: Buffer) => datagrams.push(data))
-    socket.bind(join(where, 'd'))
+    const socket = PacketPeer.bind('datagram', join(where, 'd'))
     closers.push(() => socket.close())
     await send('syslog', { 'syslog-address': `unixgram://${join(where, 'd')}` }, [line('one')])
-    await eventually('it arrived', () => datagrams.length === 1)
-    assert.match(String(datagrams[0]), /: one$/)
+    await eventually('it arrived', () => socket.read().length === 1)
+    assert.match(String(socket.read()[0]), /: one$/)
     await assert.rejects(send('syslog', { 'syslog-address': `unixgram://${join(where, 'nobody')}` }, [line('one')]))
   })
 
@@ -255,10 +252,7 @@ describe('a log driver', () => {
 
   it('sends journal entries, those with newlines in the binary form', async () => {
     const path = join(folder(), 'journal')
-    const datagrams: Buffer[] = []
-    const socket = new DgramSocket()
-    socket.on('data', (data: Buffer) => datagrams.push(data))
-    socket.bind(path)
+    const socket = PacketPeer.bind('datagram', path)
     const target = journaldTarget({ tag: '{{.Name}}', labels: 'tier', 'env-regex': '^STA' }, context, path)
     closers.push(
       () => socket.close(),
@@ -272,7 +266,8 @@ describe('a log driver', () => {
       ],
       never,
     )
-    await eventually('all arrived', () => datagrams.length === 3)
+    await eventually('all arrived', () => socket.read().length === 3)
+    const datagrams = socket.read()
     const text = String(datagrams[0])
     for (const field of [
       'CONTAINER_NAME=web',

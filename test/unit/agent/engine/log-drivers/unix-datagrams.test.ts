@@ -1,0 +1,96 @@
+import { strict as assert } from 'node:assert'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
+import { UnixDatagrams } from '#engine/kernel/unix-datagram.js'
+import { eventually } from '#test/support/eventually.js'
+import { PacketPeer } from '#test/support/packet-sockets.js'
+
+describe('the datagrams of syslog and journald', () => {
+  let folder: string
+  let path: string
+  let reader: PacketPeer
+  let sender: UnixDatagrams
+  let sent: number
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'skep-datagrams-'))
+    path = join(folder, 'log')
+    reader = PacketPeer.bind('datagram', path)
+    sender = new UnixDatagrams()
+    sent = 0
+  })
+  afterEach(() => {
+    sender.close()
+    reader.close()
+    rmSync(folder, { recursive: true })
+  })
+
+  /** More than a socket holds. */
+  const lines = Array.from({ length: 2000 }, (_, index) => `line ${index}`)
+  async function flood(): Promise<void> {
+    for (const line of lines) {
+      await sender.send(path, Buffer.from(line))
+      sent++
+    }
+  }
+
+  it('wait for a slow reader, which gets them all in order', async () => {
+    const flooding = flood()
+    await sleep(50)
+    assert.ok(sent < lines.length)
+    while (reader.read().length < lines.length) await nextTurn()
+    await flooding
+    assert.deepEqual(reader.read().map(String), lines)
+  })
+
+  it('keep their order if the sender does not wait', async () => {
+    const sending = Promise.all(lines.map((line) => sender.send(path, Buffer.from(line))))
+    while (reader.read().length < lines.length) await nextTurn()
+    await sending
+    assert.deepEqual(reader.read().map(String), lines)
+  })
+
+  it('wait without using the CPU', async () => {
+    flood().catch(() => undefined)
+    await sleep(50)
+    const before = process.cpuUsage()
+    await sleep(300)
+    const { user, system } = process.cpuUsage(before)
+    assert.ok(user + system < 100_000, `${user + system} µs`)
+  })
+
+  it('fail when a full reader vanishes, and reach its successor', async () => {
+    const flooding = flood()
+    await sleep(50)
+    reader.close()
+    await assert.rejects(flooding, /refused/i)
+    reader = PacketPeer.bind('datagram', path)
+    await sender.send(path, Buffer.from('again'))
+    assert.deepEqual(reader.read().map(String), ['again'])
+  })
+
+  it('go to a new reader that takes the path of a stuck one', async () => {
+    flood().catch(() => undefined)
+    await sleep(50)
+    using stuck = reader
+    const next = lines[sent]
+    reader = PacketPeer.bind('datagram', path)
+    await eventually('a line arrives', () => reader.read().length > 0)
+    assert.equal(String(reader.read()[0]), next)
+    assert.equal(stuck.hasEnded, false)
+  })
+
+  it('fail one by one if they are too large', async () => {
+    await assert.rejects(sender.send(path, Buffer.alloc(64 * 1024 * 1024)), /too long/i)
+    await sender.send(path, Buffer.from('next'))
+    assert.deepEqual(reader.read().map(String), ['next'])
+  })
+
+  it('stop waiting when the sender is closed', async () => {
+    const flooding = flood()
+    await sleep(50)
+    sender.close()
+    await assert.rejects(flooding, /closed/)
+  })
+})
