@@ -45,6 +45,8 @@ describe('freezing a container that waits for a slow disk', function () {
   })
   afterEach(async () => {
     speedUpDisk()
+    // A container that a failure has left frozen could not be killed.
+    engine.context.cgroups.thaw(group())
     await engine.remove('db', { force: true, volumes: true, link: false })
     await volumes.remove('data', false)
   })

@@ -51,7 +51,6 @@ import { retireContainer, reviveContainer } from './life/retire.js'
 import { cgroupPath } from './life/set-up.js'
 import { startContainer } from './life/start.js'
 import { startRestarting } from './life/start-restarting.js'
-import type { Freeze } from './life/freeze.js'
 import { killContainer, pauseContainer, stopContainer, unpauseContainer, type StopOptions } from './life/stop.js'
 import { superviseContainers } from './life/supervision.js'
 import { probeTraffic } from './life/traffic-probe.js'
@@ -80,6 +79,7 @@ import { resizeTerminal } from '../runtime/conmon.js'
 import { ExitWatch } from '../runtime/exit-watch.js'
 import { SeccompCache } from '../runtime/seccomp-cache.js'
 import { changesOf } from '../snapshot/diff.js'
+import type { Freeze } from '../volume/volume-moments.js'
 
 /** The parts of an engine. */
 export interface EngineOptions

@@ -7,7 +7,6 @@ import { goDuration } from '#base/human-duration.js'
 import type { IdSource } from '#base/id.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { defaultPauseMaxMs, maxPauseLabel, parseMaxPauseMs } from '#model/data/backup-labels.js'
-import type { Freeze } from '../containers/life/freeze.js'
 import { checkNoLinks, TooLargeError, type BoundSource } from './capture/bound-source.js'
 import { CaptureSeries } from './capture/capture-series.js'
 import type { CaptureDeps, CaptureMethod, Capturer } from './capture/capturer.js'
@@ -54,6 +53,13 @@ export interface Moment extends AsyncDisposable {
 export interface MovePasses extends AsyncDisposable {
   /** Nothing may write to the volume during the last pass. See `sendCopy`. */
   send(volume: string, isLast: boolean, call: CopyCall): Promise<void>
+}
+
+/** Containers that are frozen together. */
+export interface Freeze {
+  containerCount: number
+  /** How long the kernel has needed. Most processes were frozen meanwhile, so this is a part of the pause. */
+  waitedMs: number
 }
 
 /** The engine's operations that a capture needs. */

@@ -5,6 +5,7 @@ import { goDuration } from '#base/human-duration.js'
 import { createLatch } from '#base/latch.js'
 import { defaultPauseMaxMs } from '#model/data/backup-labels.js'
 import { startThawGuard } from '../../kernel/thaw-guard.js'
+import type { Freeze } from '../../volume/volume-moments.js'
 import { toAbortError } from '../abort.js'
 import type { Container } from '../container.js'
 import { ContainerStatus } from '../container-state.js'
@@ -22,12 +23,6 @@ const freezePollMs = 10
 export interface FreezeLimits {
   signal?: AbortSignal
   pauseMaxMs?: number | undefined
-}
-
-export interface Freeze {
-  containerCount: number
-  /** How long the kernel has needed. Most processes were frozen meanwhile, so this is a part of the pause. */
-  waitedMs: number
 }
 
 /** Runs `work` while a running container is frozen. A paused one stays paused. Throws like `whileAllFrozen`. */

@@ -1,10 +1,11 @@
 import { unlessAborted } from '#base/abort.js'
 import { createLatch } from '#base/latch.js'
 import { cleanPath } from '#model/data/task-data.js'
+import type { Freeze } from '../../volume/volume-moments.js'
 import type { Container } from '../container.js'
 import type { MountRecord } from '../container-record.js'
 import type { EngineContext } from '../context.js'
-import { whileAllFrozen, type Freeze } from './freeze.js'
+import { whileAllFrozen } from './freeze.js'
 
 /** The volumes that a container can write to, also through a bind mount of a directory in one. */
 function writtenVolumes(context: EngineContext, { record }: Container): string[] {
