@@ -45,8 +45,6 @@ describe('freezing a container that waits for a slow disk', function () {
   })
   afterEach(async () => {
     speedUpDisk()
-    // A container that a failure has left frozen could not be killed.
-    engine.context.cgroups.thaw(group())
     await engine.remove('db', { force: true, volumes: true, link: false })
     await volumes.remove('data', false)
   })
@@ -116,6 +114,13 @@ describe('freezing a container that waits for a slow disk', function () {
     await host.close()
     await open()
     assert.deepEqual([engine.find('db').status, isThawed()], ['paused', false])
+  })
+
+  it('removes the cgroup of frozen processes, as after the loss of their supervisor', async () => {
+    speedUpDisk()
+    await engine.pause('db')
+    await engine.context.cgroups.remove(group())
+    await eventually('it has ended', () => !engine.find('db').isUp)
   })
 
   it('takes a container for running that was thawed when its daemon died during a pause', async () => {

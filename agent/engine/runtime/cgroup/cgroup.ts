@@ -167,6 +167,9 @@ export class Cgroups {
         const process = identify(pid)
         if (process) sendSignal(process, sigkill)
       }
+      // With v1, a frozen process ends only when it is thawed.
+      const freezer = this.mode.version === 1 && this.folderOf('freezer', groupPath(path))
+      if (freezer && busy.includes(freezer)) this.thaw(groupPath(path))
       if (tries >= removalTriesMax) throw new Error(`cgroup ${path} stays busy: ${busy.join(', ')}`)
       await delay(this.clock, removalRetryMs)
     }
