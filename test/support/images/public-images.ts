@@ -52,11 +52,12 @@ export async function publicNginx(name: string): Promise<ImageRecipe> {
   }
 }
 
-export const mirrorOf = (lab: Lab): string => withPort(lab.outside.publicAddress, 5000)
+export const mirrorPort = 5000
+export const mirrorOf = (lab: Lab): string => withPort(lab.outside.publicAddress, mirrorPort)
 
-/** The flags with which skepd or dockerd pulls from the lab's mirror. */
-export function mirrorFlags(lab: Lab): string[] {
-  return ['--registry-mirror', `http://${mirrorOf(lab)}`, '--insecure-registry', mirrorOf(lab)]
+/** The flags with which skepd or dockerd pulls from the lab's mirror, or from a proxy in front of it. */
+export function mirrorFlags(lab: Lab, address = mirrorOf(lab)): string[] {
+  return ['--registry-mirror', `http://${address}`, '--insecure-registry', address]
 }
 
 /** Starts an empty mirror of Docker Hub on the lab's outside machine, and returns its address. It ends with the lab. */

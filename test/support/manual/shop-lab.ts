@@ -34,7 +34,8 @@ export class ShopLab implements AsyncDisposable {
     this.server = pages.lab.host(1)
   }
 
-  async start(sshd: string): Promise<void> {
+  /** The daemons pull through `mirrorProxy`, if that address is given. */
+  async start(sshd: string, mirrorProxy?: string): Promise<void> {
     const { pages, names } = this
     const { lab } = pages
     cpSync(join(repositoryRoot, 'examples/shop'), join(this.clone, 'examples/shop'), { recursive: true })
@@ -46,7 +47,7 @@ export class ShopLab implements AsyncDisposable {
     await Promise.all([
       this.serveImages(),
       this.serveBucket(),
-      ...lab.hosts.map((host) => host.startDaemon(mirrorFlags(lab))),
+      ...lab.hosts.map((host) => host.startDaemon(mirrorFlags(lab, mirrorProxy))),
     ])
     this.ssh = await pages.serveSsh(sshd)
     this.pointDomainAt(this.server)
@@ -87,7 +88,7 @@ export class ShopLab implements AsyncDisposable {
     using mirror = new LabClient(lab.outside, `http://${await startMirror(lab)}`, {
       address: lab.outside.publicAddress,
     })
-    for (const makeRecipe of shopImages) await uploadImage(mirror, makeRecipe())
+    for (const makeRecipe of shopImages) await uploadImage(mirror, makeRecipe(), { hasIndex: true })
   }
 
   /** The server ends with the lab. */
