@@ -59,8 +59,8 @@ export class ImageTracker {
   private readonly blobs = new Map<string, TrackedBlob>()
   /** Nodes that have not reported to this leader yet. */
   private readonly awaited = new Set<string>()
-  /** The number of `allow`s by node and image. */
-  private readonly allowed = new Map<string, number>()
+  /** See `allow`. */
+  private readonly permits = new Set<{ nodeId: string; image: string }>()
   private startedMs = -Infinity
 
   constructor(private readonly deps: ImageTrackerDeps) {}
@@ -113,16 +113,11 @@ export class ImageTracker {
     return this.holders.holdersOf(id)
   }
 
-  /** Lets a node fetch an image that none of its tasks needs, until the result is disposed of. */
-  allow(nodeId: string, id: string): Disposable {
-    const key = `${nodeId} ${id}`
-    const add = (change: number): void => {
-      const count = (this.allowed.get(key) ?? 0) + change
-      if (count > 0) this.allowed.set(key, count)
-      else this.allowed.delete(key)
-    }
-    add(1)
-    return { [Symbol.dispose]: () => add(-1) }
+  /** Lets a node fetch an image that none of its tasks needs, by id or name, until the result is disposed of. */
+  allow(nodeId: string, image: string): Disposable {
+    const permit = { nodeId, image }
+    this.permits.add(permit)
+    return { [Symbol.dispose]: () => void this.permits.delete(permit) }
   }
 
   private report(nodeId: string, report: ReportImagesRequest): void {
@@ -140,7 +135,7 @@ export class ImageTracker {
   private requireAccess(node: Node, image: string): string {
     const isAllowed =
       node.spec.role === NodeRole.manager ||
-      this.allowed.has(`${node.id} ${image}`) ||
+      [...this.permits].some((one) => one.nodeId === node.id && isSameImage(one.image, image)) ||
       this.deps.store
         .view()
         .tasksByNode(node.id)
@@ -261,6 +256,11 @@ export class ImageTracker {
     const node = this.deps.store.view().get('node', nodeId)
     return node ? nodeName(node) : nodeId.slice(0, 64)
   }
+}
+
+/** An id would also pass for a name: the repository `sha256` with a tag. */
+function isSameImage(allowed: string, asked: string): boolean {
+  return digestPattern.test(asked) ? allowed === asked : isSameImageName(allowed, asked)
 }
 
 function needsImage({ spec, desiredState, status }: Task, image: string): boolean {

@@ -1,6 +1,6 @@
 import { kindOf } from '#base/errors.js'
 import type { ContainerSpec } from '#model/containers/container-spec.js'
-import { familiarName, parseReference, splitReference } from '#model/images/image-reference.js'
+import { splitReference } from '#model/images/image-reference.js'
 import { Availability, type Node } from '#model/node.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -160,7 +160,7 @@ class PrivateImages implements LoopHandler {
     if (nodeId === undefined) return
     pullers.add(nodeId)
     const run: Job['run'] = async (signal) => {
-      using _allowed = images.allow(nodeId, familiarName(parseReference(image)))
+      using _allowed = images.allow(nodeId, image)
       for (;;)
         try {
           return await ask(this.deps, nodeId, questions.moveImage, { image, registryAuth, pullPolicy: '' }, signal)

@@ -331,6 +331,14 @@ describe('images between the nodes of a swarm', function () {
       await assert.rejects(ask({ image: secret.id }), refusal)
     })
 
+    it('for another image than the one that it may fetch by name', async () => {
+      using _permission = swarm.tracker.allow('b', secret.name)
+      const parents = parentOf(manifestOf(secret))
+      assert.equal(digestOf(await ask({ image: secret.name, parents })), secret.large)
+      await assert.rejects(ask({ image: secret.id }), { kind: 'forbidden' })
+      await assert.rejects(ask({ image: secret.tagged, parents }), { kind: 'forbidden' })
+    })
+
     it('that asks for a blob of another image in the name of its own', async () => {
       for (const image of [web.name, web.tagged, web.id]) {
         await swarm.assign('b', image)

@@ -6,8 +6,8 @@ import { slotHasTask, type BoundSlot } from './groups.js'
 import type { ReadTx } from '../../store/store.js'
 
 interface ImageTarget {
-  /** Lets the node fetch the image from other nodes. */
-  allow(imageId: string): Disposable
+  /** Lets the node fetch the image with this id or name from other nodes. */
+  allow(image: string): Disposable
   /** Asks the node `questions.moveImage`. */
   ask(image: MoveImage): Promise<void>
 }
@@ -18,7 +18,7 @@ export async function sendImages(tx: ReadTx, slots: readonly BoundSlot[], target
   for (const spec of new Set(wanted.map(({ service }) => service.spec.task))) {
     if (!spec.container) continue
     const { image, fixedImage, registryAuth, pullPolicy } = spec.container
-    const permits = [...pinnedIdsOf(spec), ...mountedIdsOf(spec)].map((id) => target.allow(id))
+    const permits = [image, ...pinnedIdsOf(spec), ...mountedIdsOf(spec)].map((one) => target.allow(one))
     using _permits = { [Symbol.dispose]: () => permits.forEach((permit) => permit[Symbol.dispose]()) }
     const mounted = listMountedImages(spec).filter((one) => one.fixedImage)
     for (const one of [{ image, fixedImage, registryAuth, pullPolicy }, ...mounted])

@@ -33,6 +33,8 @@ export const twoCopies = { 'skep.copies': '2', 'skep.copy-every': '1m' }
 export class StandbyFixture implements AsyncDisposable {
   /** `n2 receive` for each question. */
   readonly asked: string[] = []
+  /** What a node may fetch from other nodes, as `NODE IMAGE`. */
+  readonly allowedImages = new Set<string>()
   /** The results of the events `copy`. */
   readonly events: string[] = []
   /** Steps that do not come to an end. */
@@ -148,7 +150,11 @@ export class StandbyFixture implements AsyncDisposable {
       this.onStep()
       return report
     })
-    this.loop = standbyLoop({ ...manager.deps, askNode, allowImage: () => ({ [Symbol.dispose]: () => undefined }) })
+    const allowImage = (nodeId: string, image: string): Disposable => {
+      this.allowedImages.add(`${nodeId} ${image}`)
+      return { [Symbol.dispose]: () => undefined }
+    }
+    this.loop = standbyLoop({ ...manager.deps, askNode, allowImage })
     this.loop.start()
   }
 

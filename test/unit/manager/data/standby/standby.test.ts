@@ -165,6 +165,11 @@ describe('the loop for standby copies', () => {
     assert.deepEqual([standby.holders, standby.events], [['n3'], ['done', 'failed', 'done']])
   })
 
+  it('lets the node get the image from other nodes, so that the registry does not send it again', async () => {
+    await standby.deploy(withLabels(twoCopies, ['data'], 'postgres:17'))
+    assert.deepEqual([...standby.allowedImages], ['n2 postgres:17'])
+  })
+
   it('copies the data although the image is missing, and says so', async () => {
     await standby.deploy(withLabels(twoCopies, ['data'], 'missing:1'))
     assert.match(standby.record.error, /n2 has the data, but cannot get the image: No such image/)
