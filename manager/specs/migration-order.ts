@@ -10,8 +10,9 @@ import {
 } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { runsOrRestarts } from '#model/services/restart-policy.js'
 import { TaskState } from '#model/task-state.js'
-import { isWanted, type Task } from '#model/task.js'
+import type { Task } from '#model/task.js'
 import { deepEqual, taskSpecsEqual } from '#model/schema/equality.js'
 import {
   followsMigration,
@@ -91,7 +92,7 @@ export function withoutNeedlessRun(tx: ReadTx, old: Service, spec: ServiceSpec):
 export function withRetry(tx: ReadTx, old: Service, spec: ServiceSpec): ServiceSpec {
   if (old.jobStatus || !isMigration(tx, old) || !makesSameTasks(old.spec, spec)) return spec
   const tasks = tx.tasksByService(old.id)
-  if (tasks.some(isWanted) || !(hasFailed(old) || wasOnlySkipped(old, tasks))) return spec
+  if (tasks.some(runsOrRestarts) || !(hasFailed(old) || wasOnlySkipped(old, tasks))) return spec
   return { ...spec, task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 } }
 }
 

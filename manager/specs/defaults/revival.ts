@@ -1,6 +1,6 @@
 import type { Service, ServiceSpec } from '#model/service.js'
+import { runsOrRestarts } from '#model/services/restart-policy.js'
 import { isFailure, TaskState } from '#model/task-state.js'
-import { isWanted } from '#model/task.js'
 import { isMigration } from '../../orchestrator/rules/migrations.js'
 import type { ReadTx } from '../../store/store.js'
 import { makesSameTasks } from '../worked.js'
@@ -13,7 +13,7 @@ export function withRevival(tx: ReadTx, old: Service, spec: ServiceSpec): Servic
   if (!spec.defaults || old.jobStatus || isMigration(tx, old) || !makesSameTasks(old.spec, spec)) return spec
   const tasks = tx.tasksByService(old.id)
   const newest = tasks.toSorted((a, b) => a.meta.createdAtMs - b.meta.createdAtMs).at(-1)
-  if (tasks.some(isWanted) || newest?.desiredState !== TaskState.shutdown || !isFailure(newest.status.state))
-    return spec
+  if (!newest || tasks.some(runsOrRestarts)) return spec
+  if (newest.desiredState === TaskState.remove || !isFailure(newest.status.state)) return spec
   return { ...spec, task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 } }
 }

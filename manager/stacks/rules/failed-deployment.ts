@@ -2,7 +2,7 @@
 import { isUndoActor } from '#model/access/actor.js'
 import { isJobMode, UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
-import { mayEnd } from '#model/services/restart-policy.js'
+import { mayEnd, runsOrRestarts } from '#model/services/restart-policy.js'
 import type { FailedDeployment, RollbackState, ServiceAfterFailure } from '#model/stacks/failed-deployment.js'
 import { hasCompleted, type StoredRevision } from '#model/stacks/stack-record.js'
 import { TaskState } from '#model/task-state.js'
@@ -78,7 +78,7 @@ function isMeantToRun(tx: ReadTx, service: Service): boolean {
   const { mode, task } = service.spec
   if (isJobMode(mode) || isMigration(tx, service) || (mode.kind === 'replicated' && mode.replicas === 0)) return false
   const tasks = tx.tasksByService(service.id)
-  return !mayEnd(task) || tasks.some(isWanted) || !tasks.some(({ status }) => status.state === TaskState.complete)
+  return !mayEnd(task) || tasks.some(runsOrRestarts) || !tasks.some(({ status }) => status.state === TaskState.complete)
 }
 
 function describeService(

@@ -1,7 +1,7 @@
 import { defaults } from '../defaults.js'
 import { RestartCondition, type TaskSpec } from '../service.js'
 import { TaskState } from '../task-state.js'
-import type { Task } from '../task.js'
+import { isWanted, type Task } from '../task.js'
 
 /** How long a replacement waits before it starts. */
 export function restartDelayMs(task: Pick<Task, 'spec'>): number {
@@ -11,6 +11,18 @@ export function restartDelayMs(task: Pick<Task, 'spec'>): number {
 /** Whether exit code 0 is a proper end for the program, which is then not started again. */
 export function mayEnd({ restart }: TaskSpec): boolean {
   return (restart?.condition ?? RestartCondition.any) !== RestartCondition.any
+}
+
+/**
+ * Whether the task of a service that is no job should run, or has ended and is about to be replaced. `isWanted` alone does
+ * not tell: the node reports a task's end, and the orchestrator gives the task up in a later transaction.
+ */
+export function runsOrRestarts(task: Task): boolean {
+  if (!isWanted(task)) return false
+  if (task.status.state <= TaskState.running || task.desiredState < TaskState.running) return true
+  const maxAttempts = task.spec.restart?.maxAttempts ?? 0
+  const attempts = (task.attempts ?? 0) + (task.status.restarts ?? 0)
+  return conditionAllows(task, false) && (maxAttempts === 0 || attempts < maxAttempts)
 }
 
 /** Whether the condition allows a replacement, regardless of the attempts. */

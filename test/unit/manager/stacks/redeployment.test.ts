@@ -44,6 +44,30 @@ describe('a deployment of the same file', () => {
     })
   }
 
+  for (const [condition, maxAttempts, failures, isRevived] of [
+    ['none', 0, 1, true],
+    ['on-failure', 1, 2, true],
+    ['on-failure', 2, 2, false],
+    ['any', 0, 1, false],
+  ] as const)
+    it(`${isRevived ? 'starts' : 'leaves to its policy'} a service just after failure ${failures}, with ${condition}:${maxAttempts}`, async () => {
+      await using shop = await startShop()
+      const web = member('web', 'web')
+      const services = [{ ...web, task: { ...web.task, restart: { condition, maxAttempts, windowNs: 0 } } }]
+      await shop.deploy({ services, defaults: true })
+      const fail = (): Promise<void> =>
+        shop.manager.agent.end(shop.manager.running(shop.service('web').id)[0]?.id ?? assert.fail(), TaskState.failed)
+      for (let earlier = 1; earlier < failures; earlier++) await fail().then(shop.settle)
+
+      // The orchestrator sees the failure only after the deployment.
+      await shop.manager.stop()
+      await fail()
+      assert.deepEqual((await shop.control.apply(request({ services }), undefined, { kind: 'socket' })).errors, [])
+      shop.manager.start()
+      await shop.settle()
+      assert.deepEqual([shop.running('web'), shop.service('web').spec.task.forceUpdate], [['web'], Number(isRevived)])
+    })
+
   it('runs a job again that has failed', async () => {
     await using shop = await startShop()
     shop.manager.agent.behave = () => 'fail'
