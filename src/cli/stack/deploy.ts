@@ -2,7 +2,7 @@ import { conflict, invalid, kindOf } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
 import { hasPinnedImage } from '#client/service-images.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import type { AppliedChangesJson, ChangePlanJson } from '#model/stacks/change-plan.js'
+import type { ChangePlanJson } from '#model/stacks/change-plan.js'
 import type { StackOriginJson } from '#model/stacks/stack-origin.js'
 import { checkServiceCount } from '#model/stacks/stack.js'
 import type { Context } from '../context.js'
@@ -20,6 +20,7 @@ import { prepareStack, type ImageOptions, type PreparedStack } from './prepare.j
 import { withConfigHints } from './refusals.js'
 import { reviewChanges, showsPlan, type ReviewOptions } from './review.js'
 import { withKeptTagsNote } from './settle-images.js'
+import { findSettled } from './settled-services.js'
 import { withShippingNotes } from './shipping/shipping-notes.js'
 import { findProject } from './takeover/project.js'
 import { Takeover } from './takeover/take-over.js'
@@ -164,7 +165,9 @@ async function deployWith(
     // The plan has shown the rest already.
     if (options.brief) for (const warning of [...unpinned.values()].flat()) context.stderr.write(`${warning}\n`)
     else printChanges(context, applied, unpinned)
-    return { stack, specs, applied, settled: findSettled(prepared, applied) }
+    const before = prepared.targets.flatMap(({ present }) => present ?? [])
+    const listServices = () => context.api.services.list({ filters: ofStack(stack) })
+    return { stack, specs, applied, settled: await findSettled(before, applied, listServices) }
   }
   const plan = shown ?? (await review())
   if (typeof plan === 'number') return plan
@@ -191,17 +194,6 @@ async function checkStillSealed({ api }: Context, stack: string): Promise<void> 
 function withProject(options: ReviewOptions, { project }: PreparedStack): ReviewOptions {
   const { brief } = options
   return brief ? { ...options, brief: { ...brief, examine: (plan) => brief.examine(plan, project) } } : options
-}
-
-function findSettled({ targets }: PreparedStack, { Changes: changes }: AppliedChangesJson): Set<string> {
-  const before = new Map(targets.map(({ spec, present }) => [spec.Name, present]))
-  const settled = changes.filter(({ Kind: kind, Name: name, Action: action, Rollout: rollout }) => {
-    const { Version: version, Skep: extension } = before.get(name) ?? {}
-    // A rollout's id is the service's version before it, so this shows that nobody has changed the service meanwhile.
-    const isSame = kind === 'service' && action === 'unchanged' && rollout === version?.Index
-    return isSame && extension?.Rollouts?.at(-1)?.Outcome === 'completed'
-  })
-  return new Set(settled.map(({ Name }) => Name))
 }
 
 function changesOf({ stack, secrets, configs, networks, targets }: PreparedStack, options: DeployOptions): Changes {

@@ -106,7 +106,7 @@ describe('skep deploy', function () {
     const tasks = await listTasks()
     const env = { PATH: writeSshStandIn(join(lab.folder, 'ssh'), host.socketPath) }
     const output = await deploy(0, [], { url: 'ssh://ann@192.0.2.9', env })
-    assert.match(output, /^Nothing has changed\.\n[^]*Service myapp_web answers at http:\/\/192\.0\.2\.9:8000\n$/m)
+    assert.match(output, /^Nothing has changed\.\nService myapp_web answers at http:\/\/192\.0\.2\.9:8000\n$/m)
     assert.equal(await deploy(0, ['-q']), `Service myapp_web answers at http://${host.ipv4}:8000\n`)
     assert.equal(await listTasks(), tasks)
   })
@@ -185,9 +185,7 @@ describe('skep deploy', function () {
     await deploy(0, [])
     const id = await host.skep('ps', '-q', '--filter', 'name=myapp_once')
     await host.skep('kill', '--signal', 'USR1', id)
-    await eventually('the leader has given the failed task up', async () =>
-      /Shutdown +Failed/.test(await host.skep('service', 'ps', 'myapp_once')),
-    )
+    await eventually('the task has failed', async () => /Failed/.test(await host.skep('service', 'ps', 'myapp_once')))
     assert.match(await deploy(0, []), /^once: /m)
     assert.notEqual(await host.skep('ps', '-q', '--filter', 'name=myapp_once'), '')
 
