@@ -12,7 +12,6 @@ import {
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { askUntilAnswered } from './ask-again.js'
 import { findTaskLabels } from './task-labels.js'
 import { planTakeOver } from '../../control/restored-volumes.js'
 import { resolveLiveNode } from '../../store/resolve.js'
@@ -69,7 +68,7 @@ export async function restoreCopy(
   const restored = { volumes, nodeId: copy.NodeID, backupNodeId: copy.HomeID, momentMs: momentMsOf(copy) }
   const changesNode = planTakeOver(deps.store.view(), restored).size > 0
   // From here on, it goes on without the client.
-  const results = await askUntilAnswered(deps, copy.NodeID, questions.copyRestore, { ...order, isDryRun: false })
+  const results = await ask(deps, copy.NodeID, questions.copyRestore, { ...order, isDryRun: false })
   try {
     if (changesNode) await record(restored)
   } catch (thrown) {

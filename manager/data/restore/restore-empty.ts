@@ -2,8 +2,8 @@ import { conflict, notFound, unavailable } from '#base/errors.js'
 import type { RestoredVolumes } from '#model/data/volume-backup.js'
 import type { EmptyRestoreRequest, EmptyRestoreResult } from '#model/data/volume-copy.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
+import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { askUntilAnswered } from './ask-again.js'
 import { findLocation, findTaskLabels } from './task-labels.js'
 import { findVolumesBeside } from '../../control/backups.js'
 import { findVolumeHomes, planTakeOver } from '../../control/restored-volumes.js'
@@ -36,7 +36,7 @@ export async function restoreEmpty(
   const restored = { volumes: names, nodeId: target.id, backupNodeId: homeId, momentMs }
   const changesNode = planTakeOver(tx, restored).size > 0
   const volumes = names.map((name) => ({ name, labels: findTaskLabels(tx, name, homeId) }))
-  const results = await askUntilAnswered(deps, target.id, questions.emptyRestore, { id, volumes })
+  const results = await ask(deps, target.id, questions.emptyRestore, { id, volumes })
   if (changesNode) await record(restored)
   return { Hostname: nodeName(target), Volumes: results }
 }

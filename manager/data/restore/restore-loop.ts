@@ -5,9 +5,8 @@ import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import type { BackupSource, PendingRestore, RestoreReport } from '#model/data/volume-restore.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
-import type { AskDeps } from '#model/questions/question.js'
+import { ask, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { askAcrossSessions } from './ask-again.js'
 import { CopyChoices } from './copy-choices.js'
 import { LateVolumes } from './late-volumes.js'
 import {
@@ -236,7 +235,7 @@ class RestoreLoop implements LoopHandler {
     const { volumes, sourceId, pending } = group
     const order = { volumes, sourceId, targetId, backupTimeMs: pending.backupTimeMs, sources }
     for (; ; await delay(this.deps.clock, pollDelayMs, signal)) {
-      const report = await askAcrossSessions(this.deps, targetId, questions.volumeRestore, order, signal)
+      const report = await ask(this.deps, targetId, questions.volumeRestore, order, signal)
       if (report.isDone) return report
     }
   }

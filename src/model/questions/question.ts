@@ -1,6 +1,6 @@
 import { anySignal } from '#base/abort.js'
 import { delay, withTimeout, type Clock } from '#base/clock.js'
-import { errorCodeOf, invalid, messageOf, StatusError } from '#base/errors.js'
+import { errorCodeOf, invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import type { Check } from '../schema/json-check.js'
 import { NodeState, type Node } from '../node.js'
@@ -13,19 +13,23 @@ export interface Form<T> {
   decode(bytes: Uint8Array): T
 }
 
+/**
+ * Decides whether `ask` sends a question again.
+ * - A `query` only reads.
+ * - An `order` has the node do something, and has the same result if it arrives twice.
+ * - A question that is asked `once` is not safe to repeat, or its caller acts on a node's silence, as a probe or a loop does.
+ */
+export type Nature = 'query' | 'order' | 'once'
+
 /** Something that managers ask a node through its session. All of them are in `questions.ts`. */
 export interface Question<Body, Answer> {
   /** The name on the wire. */
   readonly kind: string
   /** The first release whose nodes answer it, if that is later than `oldestRelease`. */
   readonly since?: string
-  /** How long to wait, if it is less than `answerWaitMaxMs`. */
+  readonly nature: Nature
+  /** How long to wait in all. The default is `answerWaitMaxMs`, and only an order may have more. */
   readonly timeoutMs?: number
-  /**
-   * A node without a session is asked again for this long. It begins a new one whenever its description changes, and that
-   * moment must not count as silence. Only for questions that may be repeated.
-   */
-  readonly sessionWaitMs?: number
   readonly body: Form<Body>
   readonly answer: Form<Answer>
 }
@@ -33,6 +37,11 @@ export interface Question<Body, Answer> {
 /** The leader keeps no question open for longer. */
 export const answerWaitMaxMs = 60_000
 const askAgainMs = 250
+/**
+ * How long a node without a session is asked again. Sessions end with elections, new certificates and restarts, and on
+ * nodes before 0.6.0 with each new description. A command may wait for a query, and the node's daemon may be stopped.
+ */
+const sessionWaitMs: Record<Nature, number> = { query: 4_000, order: 15_000, once: 0 }
 
 export function json<T>(check: Check<T>, bytesMax = Infinity): Form<T> {
   return {
@@ -78,17 +87,9 @@ export async function ask<Body, Answer>(
   body: NoInfer<Body>,
   signal?: AbortSignal,
 ): Promise<Answer> {
-  const { kind, timeoutMs, sessionWaitMs = 0 } = question
-  const send = async (until: AbortSignal | undefined): Promise<Uint8Array> => {
-    for (let waitedMs = 0; ; waitedMs += askAgainMs) {
-      try {
-        return await deps.askNode(nodeId, kind, question.body.encode(body), until)
-      } catch (thrown) {
-        if (errorCodeOf(thrown) !== 'no-session' || waitedMs >= sessionWaitMs) throw thrown
-      }
-      await delay(deps.clock, askAgainMs, until)
-    }
-  }
+  const { kind, timeoutMs } = question
+  const send = (until: AbortSignal | undefined): Promise<Uint8Array> =>
+    sendWithRetries(deps, nodeId, question, question.body.encode(body), until)
   const sendWithin = async (limitMs: number): Promise<Uint8Array> => {
     const late = new AbortController()
     using until = anySignal(signal, late.signal)
@@ -99,6 +100,31 @@ export async function ask<Body, Answer>(
   }
   const answer = await (timeoutMs === undefined ? send(signal) : sendWithin(timeoutMs))
   return decode(question.answer, answer, `the answer of node ${nodeId} to the question ${kind}`)
+}
+
+/** The one place that repeats a question: after a lost session, and while an order outlasts `answerWaitMaxMs`. */
+async function sendWithRetries(
+  deps: AskDeps,
+  nodeId: string,
+  { kind, nature, timeoutMs = answerWaitMaxMs }: Pick<Question<never, unknown>, 'kind' | 'nature' | 'timeoutMs'>,
+  body: Uint8Array,
+  signal: AbortSignal | undefined,
+): Promise<Uint8Array> {
+  let withoutSessionMs = 0
+  let answerLeftMs = timeoutMs
+  for (;;) {
+    try {
+      return await deps.askNode(nodeId, kind, body, signal)
+    } catch (thrown) {
+      if (errorCodeOf(thrown) === 'no-session' && withoutSessionMs < sessionWaitMs[nature]) {
+        withoutSessionMs += askAgainMs
+        await delay(deps.clock, askAgainMs, signal)
+      } else if (kindOf(thrown) === 'deadline' && nature === 'order' && answerLeftMs > answerWaitMaxMs) {
+        answerLeftMs -= answerWaitMaxMs
+        withoutSessionMs = 0
+      } else throw thrown
+    }
+  }
 }
 
 export function lateAnswerError(nodeId: string, limitMs: number): StatusError {

@@ -1,6 +1,7 @@
 import { complete, count, flag, fraction, listOf, maybe, oneOf, orNull, text } from '../schema/json-check.js'
 import { pathAnswerWithinMs } from '../data/path-gap.js'
 import { taskWritesSince, writesSearchMaxMs, type EndedWriter } from '../data/task-writes.js'
+import { memberStopMaxMs } from '../data/volume-restore.js'
 import type { PortClaim } from '../hosts/port-holder.js'
 import type { DigestComparison, ImageQuery, TagReading } from '../images/followed-image.js'
 import type { KeepImageRequest } from '../images/pinned-image.js'
@@ -16,14 +17,22 @@ import { jobOrder, jobReport } from './backup-job-shapes.js'
 import * as copies from './copy-shapes.js'
 import * as data from './data-shapes.js'
 import * as host from './host-shapes.js'
-import { json, nothing, plainText, type Question } from './question.js'
+import { answerWaitMaxMs, json, nothing, plainText, type Nature, type Question } from './question.js'
 
 export const trafficCheckQuestionSince = '0.5.0'
 
-/** The `sessionWaitMs` of questions for which a command waits. It is short, because the node's daemon may be stopped. */
-const briefSessionWaitMs = 1_000
+/** A restore waits for the tasks of its volume to stop. */
+const restoreTimeoutMs = memberStopMaxMs + answerWaitMaxMs
 
-const question = <Body, Answer>(declaration: Question<Body, Answer>): Question<Body, Answer> => declaration
+const declare =
+  (nature: Nature) =>
+  <Body, Answer>(declaration: Omit<Question<Body, Answer>, 'nature'>): Question<Body, Answer> => ({
+    ...declaration,
+    nature,
+  })
+const query = declare('query')
+const order = declare('order')
+const once = declare('once')
 
 /**
  * Everything that managers ask nodes: `ask` sends one, and a node's `Answers` have its handler. Nodes of other releases
@@ -39,32 +48,29 @@ const tagReading = json(complete<TagReading>({ digest: text, error: text, retryA
 
 export const questions = {
   /** The node's time. */
-  clock: question({ kind: 'clock', body: nothing, answer: json(fraction) }),
-  doctor: question({
+  clock: once({ kind: 'clock', body: nothing, answer: json(fraction) }),
+  doctor: query({
     kind: 'doctor',
-    sessionWaitMs: briefSessionWaitMs,
     body: nothing,
     answer: json(host.hostReport, 256 * 1024),
   }),
-  openPorts: question({
+  openPorts: query({
     kind: 'open-ports',
-    sessionWaitMs: briefSessionWaitMs,
     since: openPortsSince,
     timeoutMs: 20_000,
     body: nothing,
     answer: json(host.hostOpenPorts, 1024 * 1024),
   }),
-  trace: question({
+  trace: query({
     kind: 'trace',
     body: json(host.traceRequest),
     answer: json(host.serviceTrace),
   }),
   /** Whether another host answers the node at one of these ports. */
-  probeHost: question({ kind: 'probe-host', body: json(host.hostPorts), answer: json(flag) }),
+  probeHost: once({ kind: 'probe-host', body: json(host.hostPorts), answer: json(flag) }),
   /** Which of these ports the node would leave to others. A stack is about to replace the project. */
-  portHolders: question({
+  portHolders: query({
     kind: 'port-holders',
-    sessionWaitMs: briefSessionWaitMs,
     since: '0.5.0',
     timeoutMs: 2_000,
     body: json(
@@ -76,49 +82,46 @@ export const questions = {
     answer: json(listOf(host.heldClaim), 256 * 1024),
   }),
   /** Has the node open a tunnel to the manager with this id. */
-  tunnel: question({ kind: 'tunnel', body: plainText, answer: nothing }),
+  tunnel: once({ kind: 'tunnel', body: plainText, answer: nothing }),
   /** Has the node connect to a manager, which relays a stream from another node. */
-  peer: question({
+  peer: once({
     kind: 'peer',
     body: json(complete<{ managerId: string; ticket: string }>({ managerId: text, ticket: text })),
     answer: nothing,
   }),
   /** For how many milliseconds a task has had no connection on these ports: 0 while one is open. */
-  taskIdle: question({
+  taskIdle: once({
     kind: 'task-idle',
     timeoutMs: 5_000,
     body: json(complete<{ taskId: string; ports: number[] }>({ taskId: text, ports: listOf(count) })),
     answer: json(orNull(fraction, 0)),
   }),
   /** Asks a port of a container from inside its own network namespace, which keeps no service awake. */
-  containerPort: question({
+  containerPort: query({
     kind: 'container-port',
-    sessionWaitMs: 4_000,
     since: sitesSince,
     timeoutMs: 12_000,
     body: json(portQuery),
     answer: json(portReply, 256),
   }),
   /** Whether the data of these containers has changed since the first of them started. */
-  taskWrites: question({
+  taskWrites: query({
     kind: 'task-writes',
-    sessionWaitMs: 4_000,
     since: taskWritesSince,
     timeoutMs: writesSearchMaxMs + 2_000,
     body: json(listOf(complete<EndedWriter>({ containerId: text, targets: listOf(text) }))),
     answer: json(oneOf('unchanged', 'changed', 'unknown')),
   }),
   /** The last lines of the log of the container with this id. A rollback waits for the answer. */
-  lastOutput: question({
+  lastOutput: query({
     kind: 'last-output',
-    sessionWaitMs: briefSessionWaitMs,
     since: '0.5.0',
     timeoutMs: 2_000,
     body: plainText,
     answer: json(text, 32 * 1024),
   }),
   /** Runs a traffic check in a task now: its own, or the one with this label. Null if the result says nothing. */
-  trafficCheck: question({
+  trafficCheck: once({
     kind: 'traffic-check',
     since: trafficCheckQuestionSince,
     timeoutMs: 15_000,
@@ -126,16 +129,15 @@ export const questions = {
     answer: json(orNull(complete<{ passes: boolean; reason: string }>({ passes: flag, reason: text }), null), 512),
   }),
   /** Whether the node's proxy serves this state. The answer comes when it does, or after 10 s. */
-  maintenance: question({
+  maintenance: query({
     kind: 'maintenance',
-    sessionWaitMs: briefSessionWaitMs,
     since: maintenanceSince,
     timeoutMs: 15_000,
     body: json(complete<MaintenanceState>({ stack: text, digest: text })),
     answer: json(oneOf('served', 'no-proxy', 'unconfirmed')),
   }),
   /** The log of a followed stack's build from an offset on, or null if the node does not have it. */
-  buildLog: question({
+  buildLog: query({
     kind: 'build-log',
     since: buildLogsSince,
     timeoutMs: 10_000,
@@ -144,36 +146,33 @@ export const questions = {
   }),
 
   /** The image that a name or id means on the node. A node that is cut off must not hold up a deployment. */
-  namedImage: question({
+  namedImage: query({
     kind: 'named-image',
-    sessionWaitMs: briefSessionWaitMs,
     timeoutMs: 1_000,
     body: plainText,
     answer: host.namedImage,
   }),
   /** Has the node get an image, and keep it from being removed. The answer comes when it is there. */
-  keepImage: question({
+  keepImage: order({
     kind: 'keep-image',
-    sessionWaitMs: 15_000,
     body: json(complete<KeepImageRequest>({ id: text, name: text, service: text })),
     answer: nothing,
   }),
   /** Fails unless the registry gives the image for the login, or has once given it to the stack. */
-  checkLogin: question({
+  checkLogin: order({
     kind: 'check-login',
-    sessionWaitMs: 15_000,
     body: json(complete<LoginCheck>({ stack: text, image: text, registryAuth: text })),
     answer: nothing,
   }),
   /** The digest that the registry has behind a tag. */
-  tagDigest: question({
+  tagDigest: once({
     kind: 'tag-digest',
     timeoutMs: 30_000,
     body: json(complete<ImageQuery>({ image: text, registryAuth: maybe(text) })),
     answer: tagReading,
   }),
   /** The first of the known digests that leads to the same images as the image's own, or else that one. */
-  knownDigest: question({
+  knownDigest: once({
     kind: 'known-digest',
     since: '0.5.0',
     timeoutMs: 30_000,
@@ -188,9 +187,8 @@ export const questions = {
     answer: tagReading,
   }),
   /** Has the node get an image, and fails unless its policies let the image run. `limit` is that of vulnerabilities. */
-  admitImage: question({
+  admitImage: order({
     kind: 'admit-image',
-    sessionWaitMs: 15_000,
     body: json(
       complete<ImageQuery & { limit?: string | undefined }>({
         image: text,
@@ -201,7 +199,7 @@ export const questions = {
     answer: nothing,
   }),
   /** Has the node get the image of a task that may come to it, as with its volume. The answer comes when it is there. */
-  moveImage: question({
+  moveImage: once({
     kind: 'volume-move-image',
     body: json(data.moveImage),
     // Its form on the wire is JSON.
@@ -209,19 +207,17 @@ export const questions = {
   }),
 
   /** Has a storage driver of the node carry out a request. Repeating one is safe, because its calls are idempotent. */
-  csi: question({ kind: 'csi', body: json(data.csiRequest), answer: json(data.csiAnswer) }),
+  csi: once({ kind: 'csi', body: json(data.csiRequest), answer: json(data.csiAnswer) }),
   /** The names of the node's local volumes that are not empty. */
-  filledVolumes: question({
+  filledVolumes: query({
     kind: 'filled-volumes',
-    sessionWaitMs: briefSessionWaitMs,
     timeoutMs: 3_000,
     body: nothing,
     answer: json(listOf(text), 512 * 1024),
   }),
   /** The node's volumes of the stack with this name, without old copies. */
-  stackVolumes: question({
+  stackVolumes: query({
     kind: 'stack-volumes',
-    sessionWaitMs: 4_000,
     since: '0.5.0',
     timeoutMs: 5_000,
     body: json(text),
@@ -231,148 +227,139 @@ export const questions = {
     ),
   }),
   /** Has the node remove the volumes of the stack with this name. */
-  removeStackVolumes: question({
+  removeStackVolumes: order({
     kind: 'remove-stack-volumes',
-    sessionWaitMs: briefSessionWaitMs,
     body: json(text),
     answer: json(listOf(volumeRemoval), 512 * 1024),
   }),
   /** The same for one volume, if it belongs to one of these stacks or patterns. */
-  removeStackVolume: question({
+  removeStackVolume: once({
     kind: 'remove-stack-volume',
     body: json(complete<VolumeRemovalOrder>({ name: text, stacks: listOf(text), purge: maybe(flag) })),
     answer: json(listOf(volumeRemoval)),
   }),
   /** The removed volumes that the node keeps of the stack with this name. */
-  removedVolumes: question({
+  removedVolumes: query({
     kind: 'removed-volumes',
-    sessionWaitMs: 4_000,
     since: stackBackupsSince,
     timeoutMs: 15_000,
     body: json(text),
     answer: json(listOf(copies.removedVolume), 1024 * 1024),
   }),
   /** Has the node delete the removed volumes and the snapshots of the stack with this name. */
-  purgeStack: question({
+  purgeStack: order({
     kind: 'purge-stack',
-    sessionWaitMs: 4_000,
     since: stackBackupsSince,
     body: json(text),
     answer: nothing,
   }),
   /** The driver of the volume with this name, or null if the node lacks it. A warning is not worth a long wait. */
-  volumeDriver: question({
+  volumeDriver: query({
     kind: 'volume-driver',
     timeoutMs: 2_000,
     body: plainText,
     answer: json(orNull(data.volumeDriver, null)),
   }),
   /** Returns the path at which the stack mounts this anonymous volume of its former project. Empty for other volumes. */
-  inheritedPath: question({
+  inheritedPath: query({
     kind: 'inherited-path',
-    sessionWaitMs: briefSessionWaitMs,
     timeoutMs: 10_000,
     body: json(complete<{ volume: string; stack: string }>({ volume: text, stack: text })),
     answer: json(text, 8192),
   }),
   /** For each service, warnings about containers of Docker or of projects that have its data. */
-  otherWriters: question({
+  otherWriters: query({
     kind: 'other-writers',
-    sessionWaitMs: briefSessionWaitMs,
     timeoutMs: 2_000,
     body: json(listOf(data.dataWriter)),
     answer: json(listOf(listOf(text)), 512 * 1024),
   }),
   /** Asks for the state of each path on the node. The answers have the order of the paths. */
-  pathStates: question({
+  pathStates: query({
     kind: 'path-states',
-    sessionWaitMs: 4_000,
     since: '0.5.0',
     timeoutMs: pathAnswerWithinMs + 1_000,
     body: json(listOf(text)),
     answer: json(listOf(oneOf('missing', 'empty', 'file', 'directory', 'share', 'unknown')), 8192),
   }),
   /** What the volumes with these names are on the node, in the same order. */
-  volumeKinds: question({
+  volumeKinds: query({
     kind: 'volume-kinds',
-    sessionWaitMs: briefSessionWaitMs,
     body: json(listOf(text)),
     answer: json(listOf(oneOf('local', 'mounted', 'missing'))),
   }),
   /** What these volumes hold, in the same order. The node measures them, and from then on notices their losses. */
-  volumeContents: question({
+  volumeContents: once({
     kind: 'volume-contents',
     body: json(listOf(data.volumeQuery)),
     answer: json(listOf(data.volumeReport)),
   }),
   /** Has the node forget that a member's volume has shrunk, because its cluster has filled it again. */
-  volumeRebuilt: question({ kind: 'volume-rebuilt', since: '0.5.0', body: json(data.volumeQuery), answer: nothing }),
-  volumeMove: question({
+  volumeRebuilt: once({ kind: 'volume-rebuilt', since: '0.5.0', body: json(data.volumeQuery), answer: nothing }),
+  volumeMove: once({
     kind: 'volume-move',
     body: json(data.moveStep),
     answer: json(data.stepReport),
   }),
-  volumeStandby: question({
+  volumeStandby: once({
     kind: 'volume-standby',
     body: json(data.standbyStep),
     answer: json(data.standbyReport),
   }),
   /** The answer comes within a second. The leader asks until the node is done, which gives up if it is no longer asked. */
-  volumeRestore: question({
+  volumeRestore: order({
     kind: 'volume-restore',
     body: json(data.restoreOrder),
     answer: json(data.restoreReport),
   }),
   /** Starts or joins one of `BackupJobs`. The answer comes within a second. `runBackupJob` asks until it has ended. */
-  backupJob: question({
+  backupJob: order({
     kind: 'backup-job',
     since: stackBackupsSince,
-    sessionWaitMs: 15_000,
     body: json(jobOrder),
     answer: json(jobReport, 1024 * 1024),
   }),
   /** What the node has of the volume with this name. */
-  volumeCopies: question({
+  volumeCopies: query({
     kind: 'volume-copies',
-    sessionWaitMs: briefSessionWaitMs,
     timeoutMs: 15_000,
     body: json(text),
     answer: json(copies.heldCopies, 256 * 1024),
   }),
-  heldStamps: question({
+  heldStamps: query({
     kind: 'held-stamps',
     body: nothing,
     answer: json(listOf(copies.heldStamp), 1024 * 1024),
   }),
   /** Has the node notice if its volume is older than what another node holds. */
-  compareStamp: question({ kind: 'compare-stamp', body: json(copies.heldStamp), answer: nothing }),
-  volumeBackups: question({
+  compareStamp: once({ kind: 'compare-stamp', body: json(copies.heldStamp), answer: nothing }),
+  volumeBackups: query({
     kind: 'volume-backups',
-    sessionWaitMs: briefSessionWaitMs,
     timeoutMs: 35_000,
     body: json(copies.backupsQuestion),
     answer: json(listOf(copies.listedBackup)),
   }),
-  copyRestore: question({
+  copyRestore: order({
     kind: 'copy-restore',
+    timeoutMs: restoreTimeoutMs,
     body: json(copies.copyRestoreOrder),
     answer: json(listOf(copies.restoredVolume), 256 * 1024),
   }),
-  emptyRestore: question({
+  emptyRestore: order({
     kind: 'empty-restore',
+    timeoutMs: restoreTimeoutMs,
     body: json(copies.emptyRestoreOrder),
     answer: json(listOf(copies.restoredVolume), 256 * 1024),
   }),
   /** Where a restic repository is stored: `disk` is the node's own, also behind a server, and `share` any other host. */
-  repositoryPlace: question({
+  repositoryPlace: query({
     kind: 'repository-place',
-    sessionWaitMs: briefSessionWaitMs,
     timeoutMs: 5_000,
     body: json(text),
     answer: json(oneOf('disk', 'share', 'missing')),
   }),
   /** Gives the node all the volumes that it is to back up. */
-  backupSchedules: question({
+  backupSchedules: once({
     kind: 'backup-schedules',
     body: json(listOf(data.backupOrder)),
     answer: json(data.backupReports),

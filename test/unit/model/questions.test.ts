@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { explainFailure, noSessionError } from '#manager/dispatcher/node-questions.js'
 import { kindOf, messageOf, notFound, StatusError } from '#base/errors.js'
 import type { Node } from '#model/node.js'
-import { ask, type AskNode, type Question } from '#model/questions/question.js'
+import { ask, nothing, type AskNode, type Question } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { noAnswers } from '#test/support/cluster/asked-nodes.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
@@ -210,6 +210,44 @@ describe('a question to a node', () => {
     await assert.rejects(ask({ askNode, clock }, 'n1', questions.tunnel, 'n2'), /no session/)
     await clock.advance(1_000)
     assert.deepEqual(await answer, ['file'])
+  })
+
+  /** How often a question is sent to a node that fails with these errors, and how that ends. */
+  async function askAfter<Body, Answer>(question: Question<Body, Answer>, ...failures: Error[]): Promise<string> {
+    const clock = new ManualClock()
+    let sent = 0
+    const askNode: AskNode = async () => {
+      const failure = failures[sent++]
+      if (failure) throw failure
+      return new Uint8Array()
+    }
+    const outcome = ask({ askNode, clock }, 'n1', { ...question, body: nothing, answer: nothing }, undefined).then(
+      () => 'answered',
+      messageOf,
+    )
+    await clock.advance(20_000)
+    return `${await outcome} after ${sent}`
+  }
+  const repeated = (failure: Error): Error[] => new Array<Error>(100).fill(failure)
+
+  it('is asked again after a lost session, and not after an error of the node that has that word', async () => {
+    const [lost, own] = [noSessionError('gone'), new StatusError('unavailable', 'no sftp session')]
+    assert.equal(await askAfter(questions.volumeRestore, lost, lost), 'answered after 3')
+    assert.equal(await askAfter(questions.volumeRestore, own), 'no sftp session after 1')
+  })
+
+  it('waits 15 s for a session if it is an order, 4 s if it is a query, and is otherwise never repeated', async () => {
+    const lost = repeated(noSessionError('gone'))
+    assert.equal(await askAfter(questions.keepImage, ...lost), 'gone after 61')
+    assert.equal(await askAfter(questions.doctor, ...lost), 'gone after 17')
+    assert.equal(await askAfter(questions.removeStackVolume, ...lost), 'gone after 1')
+  })
+
+  it('outlasts the limit of the leader only if it is an order with a longer timeout', async () => {
+    const late = new StatusError('deadline', 'late')
+    assert.equal(await askAfter(questions.copyRestore, late, late), 'answered after 3')
+    assert.equal(await askAfter(questions.emptyRestore, ...repeated(late)), 'late after 11')
+    assert.equal(await askAfter(questions.keepImage, late), 'late after 1')
   })
 
   it('says what to upgrade if the node is too old for it', () => {

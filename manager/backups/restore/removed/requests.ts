@@ -8,6 +8,7 @@ import { unknownActor, type Actor } from '#model/access/actor.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import type { Control } from '#model/control.js'
 import type { ServiceId } from '#model/ids.js'
+import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { outdatedPlan, type ApplyResult, type ChangePlan, type ChangeRequest } from '#model/stacks/change-plan.js'
 import { applyChanges } from '../../../changes/apply.js'
@@ -15,7 +16,6 @@ import { checkRequest, prepareRestore } from '../../../changes/deployment.js'
 import { planChanges, planDeployment } from '../../../changes/plan.js'
 import type { ChangeDeps } from '../../../control/deps.js'
 import { findOutsideWriters } from '../../../control/outside-writers.js'
-import { askUntilAnswered } from '../../../data/restore/ask-again.js'
 import { changeBytesMax } from '../../../stacks/record.js'
 import { updateStackRow } from '../../../stacks/rules/stack-row.js'
 import { findRemovedStack } from '../../rules/removed-stacks.js'
@@ -81,7 +81,7 @@ async function applyReturn(deps: ChangeDeps, planned: StackReturn, planId?: stri
   if (planId !== undefined && planId !== plan.id) throw outdatedPlan(planId, plan.id)
   if (isExpiring(deps, stack)) await deps.store.update((tx) => updateStackRow(tx, stack, { lifetime: undefined }))
   for (const { nodeId, volume, id } of planned.removed)
-    await askUntilAnswered(deps, nodeId, questions.copyRestore, { volume, id, beside: [], labels: {}, isDryRun: false })
+    await ask(deps, nodeId, questions.copyRestore, { volume, id, beside: [], labels: {}, isDryRun: false })
   return deps.store.update(function* (tx) {
     const { bases: _, ...result } = yield* writeReturn(tx, deps, planned)
     if (result.errors.length > 0) throw conflict(result.errors.join('\n'))
