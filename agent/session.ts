@@ -1,12 +1,12 @@
 import { setMaxListeners } from 'node:events'
 import { anySignal, onAbort, unlessAborted } from '#base/abort.js'
 import { must } from '#base/assert.js'
-import { delay, TimeLimit, type Clock } from '#base/clock.js'
+import { delay, TimeLimit } from '#base/clock.js'
 import { errorCodeOf, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { jittered, type Rng } from '#base/rng.js'
 import { Sequencer } from '#base/sequencer.js'
-import { CertificateState, NodeRole, type Node, type NodeDescription } from '#model/node.js'
+import { CertificateState, NodeRole, type Node } from '#model/node.js'
 import {
   dispatcherService,
   type AnswerQuestionRequest,
@@ -20,15 +20,15 @@ import {
 import type { Client, ServiceTable } from '#wire/service-table.js'
 import { clientOf, type ManagerConnection } from '#wire/transport.js'
 import { AssignmentAssembler, type AssignmentConsumer } from './assignments.js'
+import { DescriptionUpdates, type DescriptionDeps } from './description-updates.js'
 import type { ManagerContact } from './manager-contact.js'
 import type { ManagerList } from './managers.js'
 import { followNetworks, type NetworkConsumer } from './network-stream.js'
 import { NextAttempt, type SessionConnections } from './next-attempt.js'
 import { isOutdatedManager, outdatedManagersError } from './identity/outdated-managers.js'
-import { OpenAnswers } from './open-answers.js'
 import type { Reporter } from './reporter.js'
 
-export interface SessionDeps {
+export interface SessionDeps extends DescriptionDeps {
   identity: SessionIdentity
   managers: ManagerList
   connections: SessionConnections
@@ -42,11 +42,8 @@ export interface SessionDeps {
   listSurvivors?: () => TaskStatusUpdate[]
   /** Goes with each heartbeat: see `digestOfFindings`. */
   findingsDigest?: () => number | undefined
-  clock: Clock
   rng: Rng
   log: Logger
-  /** This node's description of itself, read at the start of each session. */
-  describe: () => Promise<NodeDescription> | NodeDescription
   /** `--advertise-addr`. If empty, the manager uses the address that it sees. */
   advertiseAddress: string
   /** Called at the start of each session. */
@@ -86,6 +83,8 @@ const shutdownNoticeTimeoutMs = 3_000
 const shutdownNoticeRetryMs = 100
 /** How long a manager whose host answers no probes may take to answer a heartbeat. */
 const lostManagerTimeoutMs = 1_000
+/** Questions that take longer, such as fetching an image, are asked again. */
+const answersWaitMaxMs = 2_000
 
 /** The state of the session, for `info`. */
 export type SessionState = { connected: true; manager: string } | { connected: false; error: string }
@@ -102,7 +101,8 @@ export class Session {
   /** When the last session ended, in monotonic milliseconds. Undefined once the managers refuse this node. */
   private lostAtMs: number | undefined
   private readonly next: NextAttempt
-  private readonly answers: OpenAnswers
+  private readonly descriptions: DescriptionUpdates
+  private readonly answering = new Set<Promise<void>>()
   /** The current session, or the attempt to begin one. */
   private attempt: { address: string | undefined; restart: AbortController } | undefined
   /** No further session will start. */
@@ -117,7 +117,7 @@ export class Session {
 
   constructor(private readonly deps: SessionDeps) {
     this.next = new NextAttempt(deps)
-    this.answers = new OpenAnswers(deps.clock)
+    this.descriptions = new DescriptionUpdates(deps)
   }
 
   get state(): SessionState {
@@ -134,9 +134,9 @@ export class Session {
     return this.deps.clock.monotonicMs() - this.lostAtMs < reconnectGraceMs + this.next.pace.spreadMs
   }
 
-  /** A changed description needs a new session. The leader then forgets its open questions, so their answers go first. */
+  /** Tells the leader that this node's description has changed. */
   describeAgain(): void {
-    this.answers.whenSent(() => this.refresh())
+    this.descriptions.noteChange()
   }
 
   /** Starts a new session at once. */
@@ -318,7 +318,7 @@ export class Session {
     setMaxListeners(0, signal)
     const dispatcher = clientOf(dispatcherService, this.deps.connections.to(address))
     try {
-      const stream = await this.begin(address, dispatcher, signal)
+      const { first, stream } = await this.begin(address, dispatcher, signal)
       begun()
       this.deps.managers.recordSuccess(address)
       this.current = { connected: true, manager: address }
@@ -332,6 +332,9 @@ export class Session {
       await all(ended, [
         this.follow(stream),
         this.heartbeat(dispatcher, signal),
+        this.descriptions
+          .run(dispatcher, first, signal)
+          .catch((err: unknown) => this.describeInNewSession(err, signal)),
         this.assignments(dispatcher, signal),
         ...(this.deps.networks
           ? [
@@ -350,12 +353,26 @@ export class Session {
     }
   }
 
+  /** The leader forgets its open questions when a session begins, so their answers go first. */
+  private async describeInNewSession(err: unknown, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted()
+    this.deps.log.info('starting a new session to report the description of this node', { err })
+    using limit = new TimeLimit(
+      this.deps.clock,
+      answersWaitMaxMs,
+      () => new StatusError('deadline', 'no answer'),
+      signal,
+    )
+    await unlessAborted(Promise.all(this.answering), limit.signal).catch(() => undefined)
+    if (!signal.aborted) this.refresh()
+  }
+
   private async begin(
     address: string,
     dispatcher: Client<DispatcherMethods>,
     signal: AbortSignal,
-  ): Promise<AsyncIterator<SessionMessage>> {
-    const description = await this.deps.describe()
+  ): Promise<{ first: SessionMessage; stream: AsyncIterator<SessionMessage> }> {
+    const description = await this.descriptions.read()
     const tasks = this.deps.listSurvivors?.() ?? []
     const survivors = tasks.length > 0 && { survivors: { tasks } }
     const late = new AbortController()
@@ -381,7 +398,7 @@ export class Session {
       if (await isOutdatedManager(first.value.release, dispatcher, signal))
         await this.waitForUpgrade(address, dispatcher, signal)
       await this.take(first.value)
-      return stream
+      return { first: first.value, stream }
     } finally {
       timer.cancel()
     }
@@ -431,7 +448,10 @@ export class Session {
       this.deps.onManagers?.(managers)
     }
     if (cleanup !== undefined) this.deps.onCleanup?.(cleanup)
-    for (const question of questions) void this.answer(question)
+    for (const question of questions) {
+      const answered: Promise<void> = this.answer(question).finally(() => this.answering.delete(answered))
+      this.answering.add(answered)
+    }
     if (!node) return
     const { state, role } = node.certificate
     const asked = state === CertificateState.renew || state === CertificateState.rotate
@@ -446,7 +466,6 @@ export class Session {
 
   /** Answers a question through the manager of this session, or refuses it with the reason. */
   private async answer({ id, kind, body }: NodeQuestion): Promise<void> {
-    using _open = this.answers.begin()
     const { sessionId } = this
     const answer: AnswerQuestionRequest = { sessionId, id, body: new Uint8Array(0), errorKind: '', error: '' }
     try {

@@ -1,6 +1,6 @@
 import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
-import { kindOf, notFound, StatusError, unavailable } from '#base/errors.js'
+import { invalid, kindOf, notFound, StatusError, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
@@ -23,6 +23,7 @@ import type {
   ReportDataPathRequest,
   SessionMessage,
   SessionRequest,
+  UpdateDescriptionRequest,
   UpdateTaskStatusRequest,
 } from '#wire/services/dispatcher-service.js'
 import type { CallContext, Empty, Handlers } from '#wire/service-table.js'
@@ -123,6 +124,7 @@ export class Dispatcher {
   readonly handlers: Handlers<DispatcherMethods> = {
     session: (request, call) => this.session(request, call),
     heartbeat: (request, call) => this.heartbeat(request, call),
+    updateDescription: (request, call) => this.updateDescription(request, call),
     assignments: (request, call) => this.assignments(request, call),
     updateTaskStatus: (request, call) => this.updateTaskStatus(request, call),
     networks: (request, call) => this.networks(request, call),
@@ -234,6 +236,7 @@ export class Dispatcher {
     }
     if (isOutdated(request)) throw await this.liveness.refuseOutdated(nodeId, request.description)
     const session = this.sessions.open(nodeId, request.sessionId)
+    session.descriptionVersion++
     this.copies.onSessionOpened(session, request.sessionId)
     using stream = this.sessions.stream(session, 'session', call.signal)
     const news = this.news.begin(nodeId)
@@ -265,6 +268,22 @@ export class Dispatcher {
     if (goodbye) await this.liveness.beginGrace(nodeId)
     else if (isUnreachable(view.get('node', nodeId))) this.ignoreLoss(this.markReachable(nodeId))
     return { periodMs, waitMs, ...pacingOf(view) }
+  }
+
+  private async updateDescription(
+    { sessionId, version, description }: UpdateDescriptionRequest,
+    call: CallContext,
+  ): Promise<Empty> {
+    const session = this.sessions.get(this.callerOf(call), sessionId)
+    const { nodeId } = session
+    if (!description) throw invalid(`node ${nodeId} has sent no description`)
+    if (version !== session.descriptionVersion + 1)
+      throw notFound(`description ${version} of node ${nodeId} is out of sequence: start a new session`)
+    session.descriptionVersion = version
+    await this.updates.describe(nodeId, description)
+    // The record may have newer copy settings than the node has reported, and then does not change.
+    this.news.queue(nodeId, { node: true })
+    return {}
   }
 
   private async markReachable(nodeId: string): Promise<void> {

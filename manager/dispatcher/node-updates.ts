@@ -31,11 +31,11 @@ import { statusToRecord } from './status-batcher.js'
 type StatusChange = Partial<Node['status']> & { message: string }
 
 interface NodeUpdate {
-  status: StatusChange
+  status?: StatusChange
   description?: NodeDescription
   /** The role in the certificate that the node uses. */
   observedRole?: NodeRole
-  /** Ignored for a node that is not ready. */
+  /** The status is ignored for a node that is not ready. */
   onlyReady?: boolean
   /** The tasks that still run. They matter only if the node was down. */
   survivors?: readonly TaskStatusUpdate[]
@@ -85,6 +85,11 @@ export class NodeUpdates {
     }
   }
 
+  /** Resolves when the store has the node's new description. Its status stays. */
+  describe(nodeId: string, description: NodeDescription): Promise<void> {
+    return this.writer.add(nodeId, { description })
+  }
+
   /** Sets the message of a ready node. Other nodes keep theirs. */
   message(nodeId: string, status: Pick<StatusChange, 'message' | 'dataPathFault'>): Promise<void> {
     return this.writer.add(nodeId, { status, onlyReady: true })
@@ -112,7 +117,7 @@ export class NodeUpdates {
   }
 
   /** The node runs, but gets no session. */
-  markRefused(nodeId: string, description: NodeDescription, status: NodeUpdate['status']): Promise<void> {
+  markRefused(nodeId: string, description: NodeDescription, status: StatusChange): Promise<void> {
     return this.writer.add(nodeId, { status, description })
   }
 
@@ -144,6 +149,7 @@ function changeStatus<Status extends StatusChange>(old: Status, change: StatusCh
 }
 
 function merge(waiting: NodeUpdate, update: NodeUpdate): NodeUpdate {
+  if (!waiting.status || !update.status) return { ...waiting, ...update }
   const { onlyReady: _, ...rest } = { ...waiting, ...update }
   const onlyReady = waiting.onlyReady === true && update.onlyReady === true
   // A data path fault must not replace the reason why a node is down.
@@ -161,10 +167,11 @@ function decide(
   nowMs: number,
 ): void {
   const node = tx.get('node', nodeId)
-  if (!node || (onlyReady && node.status.state !== 'ready')) return
+  if (!node) return
+  const keepsStatus = !status || (onlyReady && node.status.state !== 'ready')
   const changed: Node = {
     ...node,
-    status: changeStatus(node.status, status),
+    status: keepsStatus ? node.status : changeStatus(node.status, status),
     ...(description && {
       description: withOwnKeys(tx, nodeId, withNewestSettings(node, sanitizeDescription(description))),
     }),

@@ -6,7 +6,7 @@ import type { NodeQuestions } from './node-questions.js'
 import type { Session, Sessions } from './sessions.js'
 
 /** The objects about which a session message may have news. */
-type News = { node: boolean; managers: boolean; cluster: boolean }
+type News = { node: boolean; managers: boolean; cluster: boolean; isFirst: boolean }
 
 /** The changes that each node's session stream has yet to send. */
 export class SessionNews {
@@ -16,7 +16,7 @@ export class SessionNews {
 
   /** The news of a new stream, which replaces the node's earlier one. Its first message has all fields. */
   begin(nodeId: string): News {
-    const news = { node: true, managers: true, cluster: true }
+    const news = { node: true, managers: true, cluster: true, isFirst: true }
     this.byNode.set(nodeId, news)
     return news
   }
@@ -39,16 +39,17 @@ export class SessionNews {
   /** The fields that have changed, with their current values. */
   takeMessage(session: Session, news: News): SessionMessage | undefined {
     const view = this.deps.store.view()
-    const { node: sendsNode, managers: sendsManagers, cluster: sendsCluster } = news
+    const { node: sendsNode, managers: sendsManagers, cluster: sendsCluster, isFirst } = news
     if (!sendsNode && !sendsManagers && !sendsCluster && !this.deps.questions.hasUnsent(session.nodeId))
       return undefined
-    Object.assign(news, { node: false, managers: false, cluster: false })
+    Object.assign(news, { node: false, managers: false, cluster: false, isFirst: false })
     const node = view.get('node', session.nodeId)
     return {
       sessionId: session.id,
       ...(sendsNode && node && { node }),
       managers: sendsManagers ? managersOf(view) : [],
       ...(sendsCluster && { rootCaPem: rootCaOf(view), cleanup: isCleanupOn(view), release: currentRelease }),
+      ...(isFirst && { descriptionVersion: session.descriptionVersion }),
       questions: this.deps.questions.take(session.nodeId),
     }
   }

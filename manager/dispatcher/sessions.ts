@@ -10,6 +10,8 @@ export interface Session {
   readonly nodeId: string
   /** From the last heartbeat that had one. */
   findingsDigest?: number
+  /** Counts the descriptions that the node has sent, with `Session` or `UpdateDescription`. */
+  descriptionVersion: number
 }
 
 interface OpenSession extends Session {
@@ -47,7 +49,7 @@ export class Sessions {
       nodeId,
       new StatusError('notFound', `session ${current?.id ?? ''} was replaced by a newer one of the same node`),
     )
-    const session = { id: this.ids.objectId(), nodeId, streams: new Map<StreamKind, Wakeup>() }
+    const session = { id: this.ids.objectId(), nodeId, descriptionVersion: 0, streams: new Map<StreamKind, Wakeup>() }
     this.byNode.set(nodeId, session)
     return session
   }

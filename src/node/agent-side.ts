@@ -75,6 +75,8 @@ export interface AgentSide {
   onDescription?(stored: NodeDescription): void
   /** A session has begun, perhaps with a new leader. */
   onSession?(): void
+  /** The leader has a changed description of this host, without a new session. */
+  onDescribed?(): void
   /** Answers a question of a user on another node. */
   answer(kind: string, body: Uint8Array): Promise<Uint8Array>
   /** Answers requests for logs until the signal is aborted. */

@@ -79,8 +79,8 @@ export class DataPathWatch {
     this.swarm = undefined
   }
 
-  /** A session has started: its manager needs the current report. */
-  async sessionBegun(): Promise<void> {
+  /** Sends the current report, for a new session or after a change of the host. */
+  async reportAgain(): Promise<void> {
     if (!this.probe) await this.open()
     this.report(this.probe?.result ?? nothing)
   }

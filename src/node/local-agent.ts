@@ -268,7 +268,7 @@ export class LocalAgent implements AgentSide, Disposable {
           // This is the first message of a session, so whatever waited for the managers can continue.
           if (kind !== 'complete') return
           deps.parts.attached.reachable()
-          await this.dataPath.sessionBegun()
+          await this.dataPath.reportAgain()
         }),
       led: () => this.cluster.waitUntilBalanced(),
     }
@@ -433,6 +433,11 @@ export class LocalAgent implements AgentSide, Disposable {
 
   onCleanup(isOn: boolean): void {
     this.cleanup.set(isOn)
+  }
+
+  /** The host may have gained or lost its data path address. */
+  onDescribed(): void {
+    void this.dataPath.reportAgain()
   }
 
   onSession(): void {

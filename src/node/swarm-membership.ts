@@ -184,6 +184,7 @@ export class SwarmMembership {
         identity.sessionHasBegun()
         agent.onSession?.()
       },
+      onDescribed: () => agent.onDescribed?.(),
       onQuestion: (kind, body) => answers.answer(kind, body),
       onCopy: deps.onCopy,
       onManagers,

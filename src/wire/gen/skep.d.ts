@@ -32513,6 +32513,9 @@ export namespace skep {
             /** SessionMessage release. */
             release?: (string|null);
 
+            /** SessionMessage descriptionVersion. */
+            descriptionVersion?: (number|null);
+
             /** SessionMessage questions. */
             questions: skep.v1.NodeQuestion.$Properties[];
 
@@ -32565,6 +32568,9 @@ export namespace skep {
 
                 /** SessionMessage release */
                 release?: (string|null);
+
+                /** SessionMessage descriptionVersion */
+                descriptionVersion?: (number|null);
 
                 /** SessionMessage questions */
                 questions?: (skep.v1.NodeQuestion.$Properties[]|null);
@@ -32652,6 +32658,83 @@ export namespace skep {
 
             /** Shape of a NodeQuestion. */
             type $Shape = skep.v1.NodeQuestion.$Properties;
+        }
+
+        /**
+         * Properties of an UpdateDescriptionRequest.
+         * @deprecated Use skep.v1.UpdateDescriptionRequest.$Properties instead.
+         */
+        interface IUpdateDescriptionRequest extends skep.v1.UpdateDescriptionRequest.$Properties {
+        }
+
+        /** Represents an UpdateDescriptionRequest. */
+        class UpdateDescriptionRequest {
+
+            /**
+             * Constructs a new UpdateDescriptionRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UpdateDescriptionRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UpdateDescriptionRequest sessionId. */
+            sessionId: string;
+
+            /** UpdateDescriptionRequest version. */
+            version: number;
+
+            /** UpdateDescriptionRequest description. */
+            description?: (skep.v1.NodeDescription.$Properties|null);
+
+            /**
+             * Creates a new UpdateDescriptionRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UpdateDescriptionRequest instance
+             */
+            static create(properties: skep.v1.UpdateDescriptionRequest.$Shape): skep.v1.UpdateDescriptionRequest & skep.v1.UpdateDescriptionRequest.$Shape;
+            static create(properties?: skep.v1.UpdateDescriptionRequest.$Properties): skep.v1.UpdateDescriptionRequest;
+
+            /**
+             * Encodes the specified UpdateDescriptionRequest message. Does not implicitly {@link skep.v1.UpdateDescriptionRequest.verify|verify} messages.
+             * @param message UpdateDescriptionRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UpdateDescriptionRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an UpdateDescriptionRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UpdateDescriptionRequest & skep.v1.UpdateDescriptionRequest.$Shape} UpdateDescriptionRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UpdateDescriptionRequest & skep.v1.UpdateDescriptionRequest.$Shape;
+        }
+
+        namespace UpdateDescriptionRequest {
+
+            /** Properties of an UpdateDescriptionRequest. */
+            interface $Properties {
+
+                /** UpdateDescriptionRequest sessionId */
+                sessionId?: (string|null);
+
+                /** UpdateDescriptionRequest version */
+                version?: (number|null);
+
+                /** UpdateDescriptionRequest description */
+                description?: (skep.v1.NodeDescription.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an UpdateDescriptionRequest. */
+            type $Shape = skep.v1.UpdateDescriptionRequest.$Properties;
         }
 
         /**

@@ -50280,6 +50280,7 @@ export const skep = $root.skep = (() => {
             SessionMessage.prototype.rootCaPem = null;
             SessionMessage.prototype.cleanup = null;
             SessionMessage.prototype.release = null;
+            SessionMessage.prototype.descriptionVersion = null;
             SessionMessage.prototype.questions = $util.emptyArray;
 
             let $oneOfFields;
@@ -50299,6 +50300,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(SessionMessage.prototype, "_release", {
                 get: $util.oneOfGetter($oneOfFields = ["release"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SessionMessage.prototype, "_descriptionVersion", {
+                get: $util.oneOfGetter($oneOfFields = ["descriptionVersion"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -50326,6 +50333,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(40).bool(message.cleanup);
                 if (message.release != null)
                     writer.uint32(50).string(message.release);
+                if (message.descriptionVersion != null)
+                    writer.uint32(56).uint32(message.descriptionVersion);
                 if (message.questions != null && message.questions.length)
                     for (let i = 0; i < message.questions.length; ++i)
                         $root.skep.v1.NodeQuestion.encode(message.questions[i], writer.uint32(82).fork(), _depth + 1).ldelim();
@@ -50404,6 +50413,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.release = reader.stringVerify();
                             message._release = "release";
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            message.descriptionVersion = reader.uint32();
+                            message._descriptionVersion = "descriptionVersion";
                             continue;
                         }
                     case 10: {
@@ -50542,6 +50558,113 @@ export const skep = $root.skep = (() => {
             };
 
             return NodeQuestion;
+        })();
+
+        v1.UpdateDescriptionRequest = (function() {
+
+            const UpdateDescriptionRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            UpdateDescriptionRequest.prototype.sessionId = "";
+            UpdateDescriptionRequest.prototype.version = 0;
+            UpdateDescriptionRequest.prototype.description = null;
+
+            UpdateDescriptionRequest.create = function(properties) {
+                return new UpdateDescriptionRequest(properties);
+            };
+
+            UpdateDescriptionRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.sessionId != null && message.sessionId !== "")
+                    writer.uint32(10).string(message.sessionId);
+                if (message.version != null && message.version !== 0)
+                    writer.uint32(16).uint32(message.version);
+                if (message.description != null)
+                    $root.skep.v1.NodeDescription.encode(message.description, writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            UpdateDescriptionRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.UpdateDescriptionRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.sessionId = value;
+                            else
+                                delete message.sessionId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.description = $root.skep.v1.NodeDescription.decode(reader, reader.size(), $undefined, _depth + 1, message.description);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return UpdateDescriptionRequest;
         })();
 
         v1.HeartbeatRequest = (function() {

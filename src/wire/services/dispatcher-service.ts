@@ -37,6 +37,7 @@ export interface SessionMessage {
   rootCaPem?: string
   cleanup?: boolean
   release?: string
+  descriptionVersion?: number
   questions: NodeQuestion[]
 }
 
@@ -55,6 +56,12 @@ export interface AnswerQuestionRequest {
   errorKind: string
   errorCode?: string
   error: string
+}
+
+export interface UpdateDescriptionRequest {
+  sessionId: string
+  version: number
+  description: NodeDescription
 }
 
 export interface HeartbeatRequest {
@@ -209,6 +216,10 @@ export const dispatcherService = service('Dispatcher', {
     nodes,
     { frequent: true },
   ),
+  // A repeated call is refused by its version.
+  updateDescription: unary(codec<UpdateDescriptionRequest>(skep.v1.UpdateDescriptionRequest), emptyCodec, nodes, {
+    readOnly: true,
+  }),
   assignments: serverStream(
     codec<AssignmentsRequest>(skep.v1.AssignmentsRequest),
     codec<AssignmentsMessage>(skep.v1.AssignmentsMessage),

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { execOk } from '#sys/exec.js'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
-const commits = { '0.2.0': '617226f', '0.3.0': 'fde0e19', '0.4.0': '940392e' } as const
+const commits = { '0.2.0': '617226f', '0.3.0': 'fde0e19', '0.4.0': '940392e', '0.5.0': 'dc981da' } as const
 export type EarlierRelease = keyof typeof commits
 export const earlierReleases = Object.keys(commits)
 

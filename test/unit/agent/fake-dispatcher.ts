@@ -11,6 +11,7 @@ import {
   type SessionMessage,
   type SessionRequest,
   type TaskStatusUpdate,
+  type UpdateDescriptionRequest,
 } from '#wire/services/dispatcher-service.js'
 import type { Handlers } from '#wire/service-table.js'
 import { servedMethods, type Transport } from '#wire/transport.js'
@@ -36,6 +37,10 @@ export class FakeDispatcher {
   isBusy = false
   /** A manager before 0.5.0 does not name its release, and one before 0.4.0 cannot stop members. */
   release = currentRelease
+  /** Undefined for a leader before 0.6.0. */
+  descriptionVersion: number | undefined = 1
+  descriptions: UpdateDescriptionRequest[] = []
+  descriptionFailure: Error | undefined
   goodbyes = 0
   updates: TaskStatusUpdate[][] = []
   updateFailure: Error | undefined
@@ -60,6 +65,7 @@ export class FakeDispatcher {
           questions: [],
           node: nodeObject(),
           cleanup: false,
+          ...(this.descriptionVersion !== undefined && { descriptionVersion: this.descriptionVersion }),
           ...(isAtLeast(this.release, '0.5.0') && { release: this.release }),
         })
         return queue
@@ -72,6 +78,11 @@ export class FakeDispatcher {
         if (this.heartbeatFailure) throw this.heartbeatFailure
         const { waitMs, reconnectSpreadMs, firstSpreadMs } = this
         return { periodMs: 1_000, waitMs, reportDelayMs: 0, reconnectSpreadMs, firstSpreadMs }
+      },
+      updateDescription: async (request) => {
+        if (this.descriptionFailure) throw this.descriptionFailure
+        this.descriptions.push(request)
+        return {}
       },
       assignments: (_request, call) => {
         this.assignmentCalls++

@@ -1,14 +1,15 @@
 import { strict as assert } from 'node:assert'
+import { unlessAborted } from '#base/abort.js'
 import { must } from '#base/assert.js'
 import type { Assignments, AssignmentConsumer } from '#agent/assignments.js'
 import { ManagerList } from '#agent/managers.js'
 import { Reporter } from '#agent/reporter.js'
 import { Session, type SessionDeps, type SessionIdentity } from '#agent/session.js'
 import { delay } from '#base/clock.js'
-import { notFound, unavailable } from '#base/errors.js'
+import { notFound, StatusError, unavailable } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
-import type { NodeRole } from '#model/node.js'
+import type { NodeDescription, NodeRole } from '#model/node.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import type { AssignmentChange, AssignmentsMessage, WeightedPeer } from '#wire/services/dispatcher-service.js'
 import { eventually } from '../../support/eventually.js'
@@ -39,6 +40,15 @@ const incremental = (appliesTo: string, resultsIn: string, changes: AssignmentCh
   resultsIn,
   changes,
   more: false,
+})
+
+const describeAs = (hostname: string): NodeDescription => ({
+  hostname,
+  platform: { architecture: 'x86_64', os: 'linux' },
+  resources: { nanoCpus: 1, memoryBytes: 1, generic: [] },
+  engineVersion: '',
+  engineLabels: {},
+  plugins: [],
 })
 
 class FakeIdentity implements SessionIdentity {
@@ -120,14 +130,7 @@ describe('the session of a node', () => {
       clock,
       rng: seededRng(1),
       log: nullLogger,
-      describe: () => ({
-        hostname: 'h1',
-        platform: { architecture: 'x86_64', os: 'linux' },
-        resources: { nanoCpus: 1, memoryBytes: 1, generic: [] },
-        engineVersion: '',
-        engineLabels: {},
-        plugins: [],
-      }),
+      describe: () => describeAs('h1'),
       advertiseAddress: '10.0.0.1',
       onManagers: (peers) => remembered.push(peers),
       ...over,
@@ -444,7 +447,56 @@ describe('the session of a node', () => {
     assert.deepEqual(checked, ['m1:2377'])
   })
 
-  it('sends an answer before it describes the node again, unless that takes long', async () => {
+  it('reports changed descriptions within the session, also one that changes while it is read', async () => {
+    const names = ['h1', 'h2', 'h3', 'h4']
+    let stored = 0
+    const dispatcher = await start({
+      describe() {
+        if (names.length > 2) session.describeAgain()
+        return describeAs(must(names.shift(), 'a name is left'))
+      },
+      onDescribed: () => stored++,
+    })
+    await clock.advance(20_000)
+    const sent = dispatcher.descriptions.map(({ version, description }) => `${version} ${description.hostname}`)
+    assert.deepEqual([sent, stored, dispatcher.sessions.length], [['2 h2', '3 h3'], 2, 1])
+  })
+
+  for (const [where, fault] of Object.entries({
+    'the leader is of 0.5.0': { descriptionVersion: undefined },
+    'a follower of 0.5.0 forwards': { descriptionFailure: new StatusError('unsupported', 'unknown method') },
+    'the call fails': { descriptionFailure: unavailable('the connection was lost') },
+  }))
+    it(`reports a changed description in a new session if ${where}`, async () => {
+      let hostname = 'h1'
+      Object.assign(must(dispatchers['m1:2377'], 'it exists'), fault)
+      const dispatcher = await start({ describe: () => describeAs(hostname) })
+      hostname = 'h2'
+      session.describeAgain()
+      await clock.advance(20_000)
+      const sent = dispatcher.sessions.map(({ description }) => description.hostname)
+      assert.deepEqual([sent, dispatcher.descriptions], [['h1', 'h2'], []])
+    })
+
+  for (const [how, describeDisk] of Object.entries({
+    fails: () => Promise.reject(unavailable('the disk of this node hangs')),
+    hangs: () => new Promise<never>(() => undefined),
+  }))
+    it(`stops its heartbeats if reading the description ${how}, so that a node with a dead disk goes down`, async () => {
+      let isDead = false
+      const dispatcher = await start({
+        describe: () => (isDead ? unlessAborted(describeDisk(), ended.signal) : describeAs('h1')),
+      })
+      isDead = true
+      session.describeAgain()
+      await clock.advance(16_000)
+      const { heartbeats } = dispatcher
+      await clock.advance(10_000)
+      assert.equal(dispatcher.heartbeats, heartbeats)
+    })
+
+  it('sends an answer before it describes the node to a leader of 0.5.0, unless that takes long', async () => {
+    must(dispatchers['m1:2377'], 'it exists').descriptionVersion = undefined
     const dispatcher = await start({
       async onQuestion(_kind, body) {
         session.describeAgain()
