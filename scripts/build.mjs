@@ -2,6 +2,7 @@
 // be bundled, so they are copied to dist/node_modules. dist/ still works after it was moved. Each bundle has a
 // <name>.LICENSES.txt beside it, and inputs.json lists the files that went into each, for the packages.
 //   node scripts/build.mjs [skep] [skepd] [--interpreter=PATH] [FOLDER]     both programs into dist/ by default
+// With --interpreter, the programs are for another host: the build runs neither, and adds no packages with native code.
 import { build } from 'esbuild'
 import { spawnSync } from 'node:child_process'
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
@@ -10,7 +11,14 @@ import { dirname, join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { buildDashboard, webSocketsApart } from './build-dashboard.mjs'
-import { firstLine, lateModules, writeCached, writeCachedDaemon } from './fast-start.mjs'
+import {
+  firstLine,
+  lateModules,
+  storeCommandCode,
+  storeDaemonCode,
+  writeCached,
+  writeCachedDaemon,
+} from './fast-start.mjs'
 import { findComponents, listBundledFiles } from './licences/components.mjs'
 import { collectLicences } from './licences/notices.mjs'
 import { copyNativePackages, native } from './native-packages.mjs'
@@ -39,9 +47,9 @@ writeFileSync(
   `${JSON.stringify({ name: 'skep', version, type: 'commonjs', private: true })}\n`,
 )
 
-/** The command line needs none. */
-const needed = wanted.length === 0 || wanted.includes('skepd') ? native : []
-if (needed.length > 0) copyNativePackages(root, staging)
+const isForThisHost = values.interpreter === undefined
+// The command line needs none.
+if (isForThisHost && (wanted.length === 0 || wanted.includes('skepd'))) copyNativePackages(root, staging)
 
 /**
  * The files in each bundle, by its name.
@@ -77,11 +85,9 @@ function install() {
     if (existsSync(join(out, name))) renameSync(join(out, name), join(staging, `old-${name}`))
     renameSync(join(staging, name), join(out, name))
   }
-  const files = entries.flatMap(({ name, startsOften }) => [
-    `${name}.cache`,
-    ...(startsOften ? [] : [`${name}.js`]),
-    name,
-  ])
+  const files = entries
+    .flatMap(({ name }) => [`${name}.cache`, `${name}.js`, name])
+    .filter((name) => existsSync(join(staging, name)))
   const notices = bundles.map((name) => `${name}.LICENSES.txt`)
   for (const name of ['package.json', 'inputs.json', ...notices, library, ...files])
     renameSync(join(staging, name), join(out, name))
@@ -172,9 +178,13 @@ for (const name of bundles)
 // A build of one program leaves the other in place.
 const kept = existsSync(join(out, 'inputs.json')) ? JSON.parse(readFileSync(join(out, 'inputs.json'), 'utf8')) : {}
 writeFileSync(join(staging, 'inputs.json'), JSON.stringify({ ...kept, ...inputs }))
-// Load every native package once, so that a broken copy fails the build and not the first start. Other systems
-// cannot run the daemon.
-const require = createRequire(join(staging, 'package.json'))
-if (process.platform === 'linux') for (const name of needed) require(name)
+if (isForThisHost && bundles.includes('skep')) storeCommandCode(join(staging, 'skep'))
+// Other systems cannot run the daemon.
+if (isForThisHost && bundles.includes('skepd') && process.platform === 'linux') {
+  // Load every native package once, so that a broken copy fails the build and not the first start.
+  const require = createRequire(join(staging, 'package.json'))
+  for (const name of native) require(name)
+  storeDaemonCode(join(staging, 'skepd'))
+}
 install()
 console.log(`built ${entries.map(({ name }) => join(relative(process.cwd(), out), name)).join(' and ')}`)

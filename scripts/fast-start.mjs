@@ -1,8 +1,8 @@
 // Makes the built programs start sooner: modules of Node.js are loaded at their first use, and V8's compiled code is
-// stored in a file beside the program.
+// stored in a file beside the program. The packages contain this file, and store that code on the host that installs them.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 
@@ -54,6 +54,8 @@ const headerBytes = hashCharacters + 8
 /** Keeps the line numbers of the file in errors. */
 const linesOfLauncher = 25
 
+/** @param {string} path */
+const placeOf = (path) => ({ filename: basename(path), lineOffset: linesOfLauncher })
 /** @param {string} body */
 const asFunction = (body) => `(function(exports,require,module,__filename,__dirname){${asciiOnly(body)}\n})`
 /** @param {string} source */
@@ -101,8 +103,8 @@ function writeCode(path, hash, data) {
 }
 
 /**
- * Writes the command line (its first line, and the rest as the body of a CommonJS module) and `<path>.cache` with V8's
- * compiled code beside it. The program's text is in comments, because Node.js would compile it a second time otherwise.
+ * Writes the command line (its first line, and the rest as the body of a CommonJS module), which uses the code
+ * of `storeCommandCode`. The program's text is in comments, because Node.js would compile it a second time otherwise.
  *
  * `versionLine` answers `--version`, without the program.
  * @param {string} path
@@ -114,7 +116,6 @@ export function writeCached(path, text, versionLine) {
   // Reading it as latin1 takes no time.
   const source = asFunction(lines.join('\n'))
   const hash = hashOf(source)
-  const place = { filename: basename(path), lineOffset: linesOfLauncher }
   const launcher = `${first}
 'use strict'
 const { closeSync, fstatSync, openSync, readFileSync, statSync, writeSync } = require('node:fs')
@@ -127,15 +128,24 @@ const { Script } = require('node:vm')
 const text = readFileSync(__filename, 'latin1')
 const source = text.slice(text.indexOf('\\n${mark}\\n') + ${mark.length + 4}).replaceAll('\\n//', '\\n')
 ${readingOfCode(`'${hash}'`)}
-new Script(source, { ...${JSON.stringify(place)}, cachedData }).runInThisContext()(exports, require, module, __filename, __dirname)
+new Script(source, { ...${JSON.stringify(placeOf(path))}, cachedData }).runInThisContext()(exports, require, module, __filename, __dirname)
 ${mark}`
   if (source.includes('\r')) throw new Error(`${path}: a comment ends with a carriage return`)
   writeFileSync(path, `${launcher}\n//${source.replaceAll('\n', '\n//')}`)
-  writeCode(path, hash, compileCommands(source, place))
 }
 
 /**
- * Writes the daemon as a launcher, `<path>.js` with the program, and `<path>.cache` with V8's compiled code. In one file,
+ * Runs the command line of `writeCached`, and writes V8's compiled code into `<path>.cache`.
+ * @param {string} path
+ */
+export function storeCommandCode(path) {
+  const text = readFileSync(path, 'latin1')
+  const source = text.slice(text.indexOf(`\n${mark}\n`) + mark.length + 4).replaceAll('\n//', '\n')
+  writeCode(path, hashOf(source), compileCommands(source, placeOf(path)))
+}
+
+/**
+ * Writes the daemon as a launcher, which uses the code of `storeDaemonCode`, and `<path>.js` with the program. In one file,
  * the program would be in memory twice. It ends with its hash, so that a launcher can run the program of any build, even
  * while an upgrade replaces the files one by one.
  * @param {string} path
@@ -158,7 +168,16 @@ ${readingOfCode(`source.slice(-${hashCharacters})`)}
 new Script(source, { filename, cachedData }).runInThisContext()(exports, require, module, __filename, __dirname)
 `,
   )
-  writeCode(path, hash, compileDaemon(path, text.slice(0, firstLength).match(/--[a-z]\S+/g) ?? []))
+}
+
+/**
+ * Runs the daemon of `writeCachedDaemon` until it has loaded its modules, and writes V8's compiled code into `<path>.cache`.
+ * @param {string} path
+ */
+export function storeDaemonCode(path) {
+  const [first = ''] = readFileSync(path, 'latin1').split('\n')
+  const hash = readFileSync(`${path}.js`, 'latin1').slice(-hashCharacters)
+  writeCode(path, hash, compileDaemon(path, first.match(/(?<= )--[a-z]\S+/g) ?? []))
 }
 
 /**
@@ -179,9 +198,7 @@ function compileDaemon(path, flags) {
     stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
     maxBuffer: 2 ** 28,
   })
-  // Other systems cannot load the daemon's native packages.
-  if (status !== 0 && process.platform === 'linux')
-    throw new Error(`${basename(path)} cannot load: ${stderr.toString()}`)
+  if (status !== 0) throw new Error(`${basename(path)} cannot load: ${stderr.toString()}`)
   return output[3] ?? Buffer.alloc(0)
 }
 

@@ -12,6 +12,7 @@ const readManifest = (directory) => JSON.parse(readFileSync(join(directory, 'pac
 
 /**
  * Copies them with their dependencies from the project in `from` into `<to>/node_modules`, with a LICENSES.txt.
+ * Takes nothing from a project around it, whose binaries may be for another system.
  * @param {string} from
  * @param {string} to
  */
@@ -19,7 +20,7 @@ export function copyNativePackages(from, to) {
   const copied = new Set()
   /** @type {(name: string, dependent: string) => void} */
   const copy = (name, dependent) => {
-    const directory = findPackage(name, dependent)
+    const directory = findPackage(name, dependent, from)
     if (directory === undefined || copied.has(name)) return
     copied.add(name)
     cpSync(directory, join(to, 'node_modules', name), { recursive: true, dereference: true })
@@ -60,7 +61,7 @@ export const listPackagesWithoutBinary = (project, cpu) =>
  * Looks where Node.js would, but not above the directory `top`.
  * @param {string} name
  * @param {string} from
- * @param {string} [top]
+ * @param {string} top
  */
 function findPackage(name, from, top) {
   for (let directory = from; ; directory = dirname(directory)) {

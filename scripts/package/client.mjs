@@ -19,7 +19,7 @@ export async function packClient(root, work, out) {
   const { version, license, engines } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   const built = join(work, 'client')
   rmSync(built, { recursive: true, force: true })
-  execFileSync(process.execPath, [join(root, 'scripts/build.mjs'), 'skep', built], {
+  execFileSync(process.execPath, [join(root, 'scripts/build.mjs'), 'skep', '--interpreter=node', built], {
     env: cleanEnvironment(),
     stdio: ['ignore', 'ignore', 'inherit'],
   })
@@ -46,7 +46,6 @@ export async function packClient(root, work, out) {
   add('package.json', `${JSON.stringify(manifest, undefined, 2)}\n`)
   add('LICENSE', readFileSync(join(root, 'LICENSE')))
   add('compose.schema.json', readFileSync(join(root, 'docs/reference/compose.schema.json')))
-  // skep.cache is left out, because it fits only the Node.js that wrote it.
   add('skep', readFileSync(join(built, 'skep')), 0o755)
   add('skep.LICENSES.txt', readFileSync(join(built, 'skep.LICENSES.txt')))
   for (const name of readdirSync(join(built, 'dashboard'), { recursive: true, encoding: 'utf8' })) {

@@ -39,6 +39,7 @@ case "${1:-install}" in
     mkdir -p /etc/skep
     [ -e /etc/skep/daemon.json ] || cp etc/skep/daemon.json /etc/skep/
     add_group
+    store_code
     start_service "$old"
     ;;
   remove | purge)

@@ -1,4 +1,5 @@
 // The packages with a Node.js of their own: skep_<version>_<arch>.deb and skep-<version>-linux-<arch>.tar.gz.
+// Every computer makes them in the same way, even one that could run them: all binaries are downloaded, and none is run.
 import { spawnSync } from 'node:child_process'
 import {
   cpSync,
@@ -15,7 +16,7 @@ import { dirname, join } from 'node:path'
 import { downloadNode, packageNodeVersion } from '../download-node.mjs'
 import { describeNode, findBundledComponents, mergeComponents } from '../licences/components.mjs'
 import { collectLicences } from '../licences/notices.mjs'
-import { copyNativePackages, findNativeComponents, listPackagesWithoutBinary, native } from '../native-packages.mjs'
+import { copyNativePackages, findNativeComponents, listPackagesWithoutBinary } from '../native-packages.mjs'
 import { writeDeb, writeTarGz } from './archives.mjs'
 import { requireBinaryChecksums, requireChecksums } from './checksums.mjs'
 import { cleanEnvironment } from './environment.mjs'
@@ -48,12 +49,16 @@ function run(program, args, cwd = root) {
 }
 
 /**
+ * Without native modules, the server's code cannot load. So a step that imports it fails on Linux too, not only on a Mac.
+ * @param {string[]} args
+ */
+const runNode = (...args) => run(process.execPath, ['--no-addons', ...args])
+
+/**
  * The name that Node.js and npm have for an architecture of Debian.
  * @param {string} arch
  */
 const cpuOf = (arch) => (arch === 'amd64' ? 'x64' : arch)
-/** @param {string} arch */
-const isOwnPlatform = (arch) => process.platform === 'linux' && cpuOf(arch) === process.arch
 
 /**
  * Downloads what the packages of an architecture contain. Returns the path of Node.js, and the project that has the native
@@ -64,16 +69,14 @@ const isOwnPlatform = (arch) => process.platform === 'linux' && cpuOf(arch) === 
 export function download(work, arch) {
   requireBinaryChecksums(cpuOf(arch))
   const program = downloadNode(downloads, packageNodeVersion, cpuOf(arch))
-  const project = isOwnPlatform(arch) ? root : join(work, `npm-${arch}`)
-  if (project !== root) {
-    mkdirSync(project, { recursive: true })
-    for (const name of ['package.json', 'package-lock.json', '.npmrc']) cpSync(join(root, name), join(project, name))
-    const platform = [`--cpu=${cpuOf(arch)}`, '--os=linux', '--libc=glibc']
-    const words = ['ci', '--omit=dev', '--ignore-scripts', '--prefer-offline', '--loglevel=error', ...platform]
-    // npm 9.2, which Debian and Ubuntu have, ignores the platform.
-    const isOld = Number.parseInt(run('npm', ['--version']), 10) < 10
-    run('npm', isOld ? ['exec', '--yes', '--', 'npm@10.9.3', ...words] : words, project)
-  }
+  const project = join(work, `npm-${arch}`)
+  mkdirSync(project, { recursive: true })
+  for (const name of ['package.json', 'package-lock.json', '.npmrc']) cpSync(join(root, name), join(project, name))
+  const platform = [`--cpu=${cpuOf(arch)}`, '--os=linux', '--libc=glibc', '--include=optional']
+  const words = ['ci', '--omit=dev', '--ignore-scripts', '--prefer-offline', '--loglevel=error', ...platform]
+  // npm 9.2, which Debian and Ubuntu have, ignores the platform.
+  const isOld = Number.parseInt(run('npm', ['--version']), 10) < 10
+  run('npm', isOld ? ['exec', '--yes', '--', 'npm@10.9.3', ...words] : words, project)
   const lacking = listPackagesWithoutBinary(project, cpuOf(arch))
   if (lacking.length > 0)
     throw new Error(
@@ -88,7 +91,6 @@ export function download(work, arch) {
  * @param {string} arch
  */
 function tree(work, arch) {
-  const runsHere = isOwnPlatform(arch)
   const folder = join(work, `tree-${arch}`)
   rmSync(folder, { recursive: true, force: true })
   /** @param {string} path */
@@ -98,14 +100,10 @@ function tree(work, arch) {
     return whole
   }
   const { program, project } = download(work, arch)
-  // The compiled code beside the program is for the Node.js that wrote it.
-  const builder = runsHere ? program : process.execPath
-  run(builder, [join(root, 'scripts/build.mjs'), `--interpreter=${home}/node`, at(`${home}/.`)])
-  if (!runsHere) {
-    for (const name of ['skep.cache', 'skepd.cache']) rmSync(at(`${home}/${name}`), { force: true })
-    rmSync(at(`${home}/node_modules`), { recursive: true })
-    copyNativePackages(project, at(`${home}/.`))
-  }
+  runNode(join(root, 'scripts/build.mjs'), `--interpreter=${home}/node`, at(`${home}/.`))
+  copyNativePackages(project, at(`${home}/.`))
+  // The installation runs it (`store_code` in service.sh).
+  cpSync(join(root, 'scripts/fast-start.mjs'), at(`${home}/fast-start.mjs`))
   const components = mergeComponents([
     describeNode(program, packageNodeVersion),
     ...findBundledComponents(at(`${home}/.`), ['skep', 'skepd', 'dashboard']),
@@ -117,7 +115,6 @@ function tree(work, arch) {
   // Programs get it from the npm package.
   for (const name of ['client.mjs', 'client.LICENSES.txt']) rmSync(at(`${home}/${name}`))
   prune(at(`${home}/node_modules`))
-  if (runsHere) run(program, ['-e', native.map((name) => `require('${name}')`).join()], at(`${home}/.`))
   cpSync(program, at(`${home}/node`))
   symlinkSync(`..${home.slice(4)}/skep`, at('/usr/bin/skep'))
   mkdirSync(at('/usr/sbin/.'), { recursive: true })
@@ -137,15 +134,8 @@ function tree(work, arch) {
     fish: '/usr/share/fish/vendor_completions.d/skep.fish',
   }
   for (const [shell, path] of Object.entries(shells))
-    writeFileSync(at(path), run(process.execPath, [at(`${home}/skep`), 'completion', shell]))
-  // It may have the pages of another version.
-  rmSync(join(work, 'man'), { recursive: true, force: true })
-  run(process.execPath, ['--import', 'tsx', join(root, 'scripts/write-docs.ts'), '--man', join(work, 'man')])
-  for (const page of readdirSync(join(work, 'man'))) {
-    const target = at(`/usr/share/man/man${page.slice(-1)}/${page}`)
-    cpSync(join(work, 'man', page), target)
-    run('gzip', ['-9nf', target])
-  }
+    writeFileSync(at(path), runNode(at(`${home}/skep`), 'completion', shell))
+  runNode('--import', 'tsx', join(root, 'scripts/package/write-man-pages.ts'), at('/usr/share/man'), version)
   // The remedies of `doctor` name pages of the manual.
   for (const name of ['README.md', ...listSourceFiles(join(root, 'docs')).map((path) => `docs/${path}`)])
     cpSync(join(root, name), at(`/usr/share/doc/skep/${name}`))
@@ -158,11 +148,12 @@ function tree(work, arch) {
  * @param {string} modules
  */
 function prune(modules) {
-  for (const path of readdirSync(modules, { recursive: true, encoding: 'utf8' })) {
+  // In reverse order, a directory comes after its content.
+  for (const path of readdirSync(modules, { recursive: true, encoding: 'utf8' }).sort().reverse()) {
     const whole = join(modules, path)
-    if (!lstatSync(whole).isDirectory() && !isNeededAtRuntime(path)) rmSync(whole)
+    const isNeeded = lstatSync(whole).isDirectory() ? readdirSync(whole).length > 0 : isNeededAtRuntime(path)
+    if (!isNeeded) rmSync(whole, { recursive: true })
   }
-  run('find', [modules, '-type', 'd', '-empty', '-delete'])
 }
 
 /**

@@ -20,8 +20,8 @@ const script = (version, body) =>
 /** @param {string} version */
 export const debianScripts = (version) => ({
   preinst: preinstScript(),
-  postinst: script(version, 'if [ "$1" = configure ]; then add_group; start_service "$2"; fi'),
-  prerm: script(version, 'if [ "$1" = remove ]; then stop_service; else check_replacement "$@"; fi'),
+  postinst: script(version, 'if [ "$1" = configure ]; then add_group; store_code; start_service "$2"; fi'),
+  prerm: script(version, 'if [ "$1" = remove ]; then stop_service; remove_code; else check_replacement "$@"; fi'),
   postrm: script(
     version,
     'case "$1" in\n  remove)\n    ! has_systemd || systemctl daemon-reload\n    clean_kernel\n    say_what_stays "apt purge skep"\n    ;;\n  purge) purge_host ;;\nesac',

@@ -15,6 +15,18 @@ has_systemd() { [ -d /run/systemd/system ]; }
 add_group() { getent group docker >/dev/null || groupadd --system docker; }
 
 # Containers keep running while skepd is replaced.
+# V8's compiled code makes the programs start sooner. It is made here, because only this host's Node.js can make it.
+store_code() {
+  /usr/lib/skep/node --input-type=module -e "
+    import { storeCommandCode, storeDaemonCode } from '/usr/lib/skep/fast-start.mjs'
+    storeCommandCode('/usr/lib/skep/skep')
+    storeDaemonCode('/usr/lib/skep/skepd')" || echo "skep: warning: cannot store compiled code, so the programs start more slowly" >&2
+}
+
+remove_code() {
+  rm -f /usr/lib/skep/skep.cache /usr/lib/skep/skepd.cache
+}
+
 start_service() {
   has_systemd || return 0
   systemctl daemon-reload

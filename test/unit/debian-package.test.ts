@@ -1,7 +1,8 @@
 import { strict as assert } from 'node:assert'
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
+import { build } from 'esbuild'
 import { exec, execOk } from '#sys/exec.js'
 import { withPrograms } from '../support/skip.js'
 
@@ -10,6 +11,7 @@ interface Scripts {
   checkLinkedVersions(folder: string): void
   debianRelations(need: string): string[]
   preinstScript(): string
+  copyNativePackages(from: string, to: string): void
   listPackagesWithoutBinary(project: string, cpu: string): string[]
 }
 const root = join(import.meta.dirname, '../..')
@@ -72,6 +74,39 @@ withPrograms(
     const { listPackagesWithoutBinary } = await load('../native-packages')
     assert.deepEqual(listPackagesWithoutBinary(root, process.arch), [])
     assert.equal(listPackagesWithoutBinary(root, process.arch === 'x64' ? 'arm64' : 'x64').length, 2)
+  })
+
+  it('takes no binary from the clone around the project that was downloaded for it', async () => {
+    const { copyNativePackages } = await load('../native-packages')
+    const install = (directory: string, name: string, more = {}): void => {
+      mkdirSync(at(directory, 'node_modules', name), { recursive: true })
+      const manifest = { name, version: '3.3.4', license: 'MIT', ...more }
+      writeFileSync(at(directory, 'node_modules', name, 'package.json'), JSON.stringify(manifest))
+      writeFileSync(at(directory, 'node_modules', name, 'LICENSE'), 'MIT')
+    }
+    install('.', 'koffi-darwin-arm64')
+    install('project', 'koffi', { optionalDependencies: { 'koffi-darwin-arm64': '1' } })
+    copyNativePackages(at('project'), at('tree'))
+    assert.deepEqual(readdirSync(at('tree/node_modules')), ['LICENSES.txt', 'koffi'])
+  })
+
+  it("is made by scripts that import none of the server's code", async function () {
+    this.timeout(120_000)
+    const { metafile } = await build({
+      absWorkingDir: root,
+      entryPoints: ['scripts/package.mjs', 'scripts/build.mjs', 'scripts/package/write-man-pages.ts'],
+      outdir: folder,
+      bundle: true,
+      platform: 'node',
+      format: 'esm',
+      packages: 'external',
+      write: false,
+      metafile: true,
+    })
+    const ofServer = Object.keys(metafile.inputs).filter((path) =>
+      /^(agent|manager|src\/(api|daemon|node))\//.test(path),
+    )
+    assert.deepEqual(ofServer, ['src/daemon/flags.ts'])
   })
 
   it('gets the line endings of Linux from a clone on Windows', async () => {

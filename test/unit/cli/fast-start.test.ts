@@ -33,7 +33,7 @@ describe('programs with compiled code beside them', () => {
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'skep-fast-'))
     path = join(folder, 'program')
-    const script = `import { writeCached } from ${JSON.stringify(join(repositoryRoot, 'scripts/fast-start.mjs'))}; process.umask(0); writeCached(${JSON.stringify(path)}, ${JSON.stringify(program)}, 'program 1')`
+    const script = `import { storeCommandCode, writeCached } from ${JSON.stringify(join(repositoryRoot, 'scripts/fast-start.mjs'))}; process.umask(0); writeCached(${JSON.stringify(path)}, ${JSON.stringify(program)}, 'program 1'); storeCommandCode(${JSON.stringify(path)})`
     execFileSync(process.execPath, ['--input-type=module', '-e', script])
     chmodSync(path, 0o755)
   })

@@ -26,7 +26,7 @@ describe("the daemon's launcher", () => {
   let path: string
 
   function build(name: string, program: string): void {
-    const script = `import { writeCachedDaemon } from ${JSON.stringify(join(repositoryRoot, 'scripts/fast-start.mjs'))}; writeCachedDaemon(...process.argv.slice(1))`
+    const script = `import { storeDaemonCode, writeCachedDaemon } from ${JSON.stringify(join(repositoryRoot, 'scripts/fast-start.mjs'))}; writeCachedDaemon(...process.argv.slice(1)); storeDaemonCode(process.argv[1])`
     execFileSync(process.execPath, ['--input-type=module', '-e', script, join(folder, name), program], {
       stdio: 'pipe',
     })
