@@ -1,6 +1,4 @@
-// Installs the packages that the build needs, so that `npm link` alone installs skep from a fresh clone.
-//
-// It also mends `npm install -g <git URL>`. npm installs the packages for the build in a clone of its own, but passes its
+// Mends `npm install -g <git URL>`. npm installs the packages for the build in a clone of its own, but passes its
 // option `global` on to that install, which instead replaces the folder that the first one is filling by a link to the
 // clone, and then runs `prepare` there. This puts the folder back and installs the packages.
 //
@@ -17,7 +15,7 @@ const { npm_config_global: global, npm_config_global_prefix: prefix, npm_execpat
 if (global === 'true' && prefix && npm && process.env._PACOTE_NO_PREPARE_) {
   putBack(join(prefix, 'lib/node_modules'))
   installPackages(npm)
-} else if (npm && process.env.npm_command === 'link') installPackages(npm)
+}
 
 /**
  * Replaces npm's link by the folder that it has set aside under a hidden name.

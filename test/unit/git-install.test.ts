@@ -38,25 +38,4 @@ describe('installing from git with npm', function () {
       assert.equal((await execOk(join(prefix, 'bin/hive'), [])).trim(), version)
     }
   })
-
-  it('links a fresh clone, whose build needs packages that are not installed yet', async () => {
-    const [clone, prefix] = [join(folder, 'clone'), join(folder, 'linked')]
-    const files = {
-      'package.json': JSON.stringify({
-        name: 'hive',
-        version: '1.0.0',
-        bin: { hive: 'hive' },
-        scripts: { prepare: 'node scripts/prepare-packages.mjs && cp node_modules/tool/hive .' },
-        devDependencies: { tool: 'file:tool' },
-      }),
-      'tool/package.json': JSON.stringify({ name: 'tool', version: '1.0.0' }),
-      'tool/hive': '#!/bin/sh\necho built\n',
-    }
-    for (const path of ['clone/scripts', 'clone/tool', 'linked/lib']) mkdirSync(join(folder, path), { recursive: true })
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(clone, name), text)
-    copyFileSync(script, join(clone, 'scripts/prepare-packages.mjs'))
-    const env = { ...process.env, npm_config_prefix: prefix, npm_config_cache: join(folder, 'cache') }
-    await execOk('npm', ['link', '--offline', '--no-audit', '--no-update-notifier'], { cwd: clone, env })
-    assert.equal(await execOk(join(prefix, 'bin/hive'), []), 'built\n')
-  })
 })

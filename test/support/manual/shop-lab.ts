@@ -63,8 +63,8 @@ export class ShopLab implements AsyncDisposable {
 
   private async adaptCommand(command: string, acmeFlags: string): Promise<string> {
     const { lab } = this.pages
-    // The lab's laptop has skep, and no npm registry. test/unit/git-install.test.ts covers this step.
-    if (command.startsWith('npm link')) return 'true'
+    // The lab's laptop has skep, and no npm registry. test/unit/link.test.ts covers this step.
+    if (command.startsWith('npm run link')) return 'true'
     if (command.startsWith('nano .env ~/s3.env')) {
       writeFileSync(join(this.home, 's3.env'), s3Credentials)
       return `sed -i 's/^DOMAIN=.*/DOMAIN=${domain}/' .env`
