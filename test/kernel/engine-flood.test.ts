@@ -66,13 +66,15 @@ describe('a flood through the streams of a process', function () {
 
     it(`reaches a slow process whole, from a client of ${way}`, async () => {
       const { session } = await start('sleep 0.3; wc -c')
-      session.input?.end(Buffer.alloc(floodBytes))
+      session.input?.write(Buffer.alloc(floodBytes))
+      session.input?.end()
       assert.equal((await collect(session.output)).stdout, `${floodBytes}\n`)
     })
 
     it(`does not cost a client of ${way} the last words of a process that never read it`, async () => {
       const { session } = await start('sleep 0.3; echo last words')
-      session.input?.end(Buffer.alloc(floodBytes))
+      session.input?.write(Buffer.alloc(floodBytes))
+      session.input?.end()
       assert.equal((await collect(session.output)).stdout, 'last words\n')
     })
   }

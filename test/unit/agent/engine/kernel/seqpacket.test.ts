@@ -98,7 +98,9 @@ describe('a seqpacket connection', () => {
 
   it('lets other work run during a flood without a gap', async () => {
     const packetsMax = 10_000
-    const { peer, seen } = await connect(() => void (seen.length < packetsMax && peer.write('more')))
+    const { peer, seen } = await connect(() => {
+      if (seen.length < packetsMax) peer.write('more')
+    })
     peer.write('first')
     while (seen.length === 0) await nextTurn()
     assert.ok(seen.length < packetsMax)
