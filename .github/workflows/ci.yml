@@ -43,7 +43,7 @@ jobs:
           package-manager-cache: false
       - name: Install the command
         run: |
-          npm install && npm link
+          npm run link
           skep --version
       - name: Make the packages for both CPUs
         run: |
