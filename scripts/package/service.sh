@@ -14,7 +14,6 @@ has_systemd() { [ -d /run/systemd/system ]; }
 # Members of this group may use the API, as with Docker.
 add_group() { getent group docker >/dev/null || groupadd --system docker; }
 
-# Containers keep running while skepd is replaced.
 # V8's compiled code makes the programs start sooner. It is made here, because only this host's Node.js can make it.
 store_code() {
   /usr/lib/skep/node --input-type=module -e "
@@ -27,6 +26,7 @@ remove_code() {
   rm -f /usr/lib/skep/skep.cache /usr/lib/skep/skepd.cache
 }
 
+# Containers keep running while skepd is replaced.
 start_service() {
   has_systemd || return 0
   systemctl daemon-reload
