@@ -113,4 +113,9 @@ describe('the package for arm64', function () {
       [],
     )
   })
+
+  it('has stored compiled code on its host, which goes with the package', async () => {
+    await guest.output('test -s /usr/lib/skep/skep.cache && test -s /usr/lib/skep/skepd.cache')
+    await guest.output('dpkg --purge skep && test ! -e /usr/lib/skep')
+  })
 })
