@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync, statfsSync, writeFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { PassThrough } from 'node:stream'
 import type { Clock } from '#base/clock.js'
 import { nullLogger } from '#base/log.js'
 import type { Engine } from '#engine/containers/engine.js'
@@ -274,6 +275,16 @@ describe('a moment of volumes', function () {
       await assert.rejects(openMoments({ beforePause }).capture('data', never), /volume brief is being moved/)
       await volumes.unlock('brief', 'move')
       assert.deepEqual([isFrozen('db'), leftovers(), volumes.holdersOf('data')], [false, [], [engine.find('db').id]])
+    })
+
+    it('sends the changes of a move although the limit of the pause is not a number', async () => {
+      await volumes.ensure({ name: 'data', labels: { 'skep.max-pause-seconds': '2m' } })
+      await run('db', ['data:/data'])
+      writeFileSync(join(volumes.folder('data'), 'file'), 'content')
+      await using move = openMoments({ clock: await settleFiles() }).beginMove()
+      const wanted = { form: 'changes', version: 'a', base: '' } as const
+      await move.send('data', false, { wanted, accept: () => new PassThrough(), signal: never })
+      assert.equal(engine.find('db').freezes, 1)
     })
 
     it('refuses a copy that does not fit, and gives one up when the disk becomes full', async () => {

@@ -223,17 +223,24 @@ export class VolumeMoments {
       const volume = moving.get(name) ?? new MovingVolume(this.deps, join(folder, name))
       moving.set(name, volume)
       // A host that cannot freeze containers can still move their volumes.
-      const interruptWriters = async (): Promise<boolean> => {
-        const pauseMaxMs = parsePauseMax(name, volumes.labelsOf(name))
-        return engine
-          .whileWritersFrozen([name], call.signal, () => Promise.resolve(true), pauseMaxMs)
+      const interruptWriters = (): Promise<boolean> =>
+        engine
+          .whileWritersFrozen([name], call.signal, () => Promise.resolve(true), this.pauseMaxOfMove(name))
           .catch(() => false)
-      }
       return volume.send(call, { source: volumes.folder(name), ...(!isLast && { interruptWriters }) })
     }
     return {
       send: (...args) => turns.run(folder, () => send(...args)),
       [Symbol.asyncDispose]: () => turns.run(folder, () => this.remove(folder)),
+    }
+  }
+
+  /** A wrong value of the label is accepted with a warning, and must not hinder a move. */
+  private pauseMaxOfMove(name: string): number {
+    try {
+      return parsePauseMax(name, this.deps.volumes.labelsOf(name))
+    } catch {
+      return defaultPauseMaxMs
     }
   }
 
