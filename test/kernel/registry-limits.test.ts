@@ -95,6 +95,12 @@ describe('a registry that limits its requests', () => {
     assert.deepEqual(listDownloads(), ['large', 'large', 'v1', 'v1'])
   })
 
+  it('sends a kept manifest again if a proxy before it fails on HEAD', async () => {
+    const { index } = publish('v1')
+    registry.intercept = ({ method }, response) => method === 'HEAD' && Boolean(response.writeHead(502).end())
+    for (const _time of [1, 2]) assert.equal(await inspect(name('app:v1')), index)
+  })
+
   it("is not asked again before a pause of hours has ended, and the error has Docker Hub's text", async () => {
     registry.intercept = (_request, response) => {
       response.writeHead(429, { 'Content-Type': 'text/plain', 'Retry-After': '7200' })

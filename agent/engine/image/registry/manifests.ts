@@ -81,11 +81,17 @@ export async function fetchManifest(
 ): Promise<Fetched> {
   const { data, digest, type } = await client.manifests.get({
     url: manifestUrl(client, repository, tagOrDigest),
-    readDigest: () => readDigest(client, repository, tagOrDigest, signal),
+    readDigest: () => readDigest(client, repository, tagOrDigest, signal).catch(ignoreServerError),
     download: () => downloadManifest(client, repository, tagOrDigest, signal),
     signal,
   })
   return readDocument(data, digest, type)
+}
+
+/** A server that fails only on HEAD can still send the manifest. One that asks for a pause is left alone. */
+function ignoreServerError(thrown: unknown): undefined {
+  if (thrown instanceof RegistryError && thrown.status >= 500 && thrown.retryAfterMs === undefined) return undefined
+  throw thrown
 }
 
 const manifestUrl = (client: RegistryClient, repository: string, tagOrDigest: string): URL =>
