@@ -2,7 +2,7 @@ import { isIP } from 'node:net'
 import type { NetworkInterfaceInfo } from 'node:os'
 import { invalid, StatusError } from '#base/errors.js'
 import { defaults } from '#model/defaults.js'
-import { innerInterfaces } from '#model/networks/inner-interfaces.js'
+import { besideIpv6, innerInterfaces } from '#model/networks/inner-interfaces.js'
 import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
 import type { SwarmInitOptions } from '#api/swarm/backend.js'
 import { ingressDevice } from '#engine/network/firewall/ingress-marks.js'
@@ -141,9 +141,6 @@ export function outsideAddresses(interfaces: Interfaces): { name: string; addres
       : infos.filter(({ internal, scopeid }) => !internal && !scopeid).map(({ address }) => ({ name, address })),
   )
 }
-
-/** IPv4 addresses that hosts with IPv6 alone have too: link-local ones (RFC 3927), and those of 464XLAT (RFC 7335). */
-const besideIpv6 = /^(?:169\.254\.|192\.0\.0\.[0-7]$)/
 
 function chooseOwnAddress(interfaces: Interfaces, route: ManagerRoute | undefined): string {
   const found = outsideAddresses(interfaces)

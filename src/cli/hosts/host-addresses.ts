@@ -1,5 +1,6 @@
 import { isIP } from 'node:net'
 import { invalid } from '#base/errors.js'
+import { besideIpv6 } from '#model/networks/inner-interfaces.js'
 import type { HostFacts } from './host-facts.js'
 import type { RemoteHost } from './remote-host.js'
 
@@ -34,7 +35,8 @@ export function chooseAddress(
   { addresses, defaultSources }: HostFacts,
   arrival: string | undefined,
 ): Addresses[number] | undefined {
-  const usable = preferIpv4(addresses)
+  // A public address on the loopback interface is a floating one, which may move to another host.
+  const usable = preferIpv4(addresses.filter(({ device, ip }) => device !== 'lo' && !besideIpv6.test(ip)))
   const device = addresses.find(({ ip }) => ip === arrival)?.device
   const ofDevice = usable.filter((address) => address.device === device)
   const choices = ofDevice.length > 0 ? ofDevice : usable

@@ -95,6 +95,14 @@ source 203.0.113.7`)
     assert.equal(chooseAddress({ ...facts, defaultSources: [] }, undefined)?.ip, '10.114.0.2')
   })
 
+  it('choose no address that is only for the host itself, or that floats on the loopback interface', () => {
+    const ipv6 = 'address eth0 2001:db8::7\naddress eth0 2001:db8::8\nsource 2001:db8::8'
+    for (const own of ['address clat 192.0.0.1\nsource 192.0.0.1', 'address eth0 169.254.172.2'])
+      assert.equal(chooseAddress(parseFacts(`${own}\n${ipv6}`), '2001:db8::7')?.ip, '2001:db8::8', own)
+    const floating = parseFacts('address lo 198.51.100.9\naddress eth0 203.0.113.7\naddress eth1 10.114.0.2')
+    assert.equal(chooseAddress(floating, '198.51.100.9')?.ip, '203.0.113.7')
+  })
+
   it("expect the ports that the daemon chooses beside Docker's swarm", () => {
     for (const bound of ['', 'bound 2378/tcp\nbound 7947/udp\nbound 7948/tcp']) {
       const facts = parseFacts(bound)
