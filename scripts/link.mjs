@@ -1,7 +1,7 @@
 // Installs the command skep from this clone, as any user: `npm run link`. Each step is called here, because npm's versions
 // and settings differ in which scripts they run by themselves. `npm link` alone succeeds even if nothing was built.
 import { spawnSync } from 'node:child_process'
-import { accessSync, constants, existsSync, mkdirSync, readFileSync, realpathSync } from 'node:fs'
+import { accessSync, constants, existsSync, mkdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -55,7 +55,7 @@ function choosePrefix() {
 /** @param {string} bin The directory with the link. */
 function requireInPath(bin) {
   const paths = (process.env.PATH ?? '').split(delimiter).map((directory) => join(directory, 'skep'))
-  const found = paths.find((path) => existsSync(path))
+  const found = paths.find((path) => existsSync(path) && statSync(path).isFile())
   if (found && realpathSync(found) === realpathSync(join(bin, 'skep'))) return
   const problem = found ? `your PATH has ${found} first` : 'that directory is not in your PATH'
   fail(`skep is in ${bin}, but ${problem}.

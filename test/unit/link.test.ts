@@ -33,10 +33,10 @@ describe("the README's first command", function () {
   })
   afterEach(() => rmSync(home, { recursive: true }))
 
-  /** Runs it as an ordinary user, with a directory of the home in front of the PATH. */
-  async function link(bin: string): Promise<ExecResult> {
+  /** Runs it as an ordinary user, with directories of the home in front of the PATH. */
+  async function link(...bins: string[]): Promise<ExecResult> {
     if (isRoot) await execOk('chown', ['-R', '65534', home])
-    const env = { HOME: home, PATH: [at(bin), process.env['PATH']].join(delimiter) }
+    const env = { HOME: home, PATH: [...bins.map(at), process.env['PATH']].join(delimiter) }
     return exec('env', [...withoutRoot, 'node', 'scripts/link.mjs'], { cwd: at('a clone'), env })
   }
 
@@ -53,6 +53,12 @@ describe("the README's first command", function () {
     assert.equal(hidden.code, 1)
     assert.ok(hidden.stderr.includes(`export PATH="${at('.local/bin')}:$PATH"`), hidden.stderr)
     assert.equal((await link('.local/bin')).code, 0)
+  })
+
+  it('passes over a directory named skep in the PATH, as a shell does', async () => {
+    mkdirSync(at('projects/skep'), { recursive: true })
+    const { code, stderr } = await link('projects', 'global/bin')
+    assert.equal(code, 0, stderr)
   })
 
   it('fails if the build fails, or leaves no command', async () => {
