@@ -8,10 +8,14 @@ import type { SwarmAccess } from './agent-side.js'
 import type { HostOffers } from './host-offers.js'
 
 /** The changeable properties of a host that decide which tasks and networks of the swarm it can have. */
-export type HostFacts = Pick<NodeDescription, 'hostNetworks' | 'hostRoutes' | 'hostAddresses' | 'encryptionProblem'> &
+export type HostFacts = Pick<
+  NodeDescription,
+  'hostname' | 'hostNetworks' | 'hostRoutes' | 'hostAddresses' | 'encryptionProblem'
+> &
   HostOffers
 
 export interface HostWatchDeps {
+  hostname: () => string
   /** The subnets of the host's own interfaces, up to a limit. */
   subnets: (max: number) => string[]
   /** The further subnets that it has routes to, up to a limit. */
@@ -36,7 +40,7 @@ interface Events {
   subscribe(accept: (event: EventMessage) => boolean): Subscription<EventMessage>
 }
 
-/** Watches the host's networks, plugins, devices and support of encryption, and reports changes to the managers. */
+/** Watches the host's name, networks, plugins, devices and support of encryption, and reports changes to the managers. */
 export class HostWatch {
   private described: HostFacts | undefined
   private timer: Timer | undefined
@@ -96,7 +100,7 @@ export class HostWatch {
    */
   private async facts(known: HostFacts | undefined): Promise<HostFacts> {
     const { encryptionProblem, subnets, offers, log } = this.deps
-    const offered = await offers()
+    const offered = { ...(await offers()), hostname: this.deps.hostname() }
     try {
       const could = known?.hostNetworks !== undefined && known.encryptionProblem === undefined
       const problem = could ? undefined : await encryptionProblem()

@@ -210,6 +210,7 @@ export class LocalAgent implements AgentSide, Disposable {
     })
     const encryption = encryptionCheck({ wireguardPath: deps.config['wireguard-path'] ?? '', environment: process.env })
     this.host = new HostWatch({
+      hostname,
       subnets: (max) => deps.parts.networks.networks.surroundings.listSubnets(max),
       routed: (max) => deps.parts.networks.networks.surroundings.listRouted(max),
       addresses: () => hostAddressesOf(deps.parts.networks.kernel),
@@ -394,7 +395,6 @@ export class LocalAgent implements AgentSide, Disposable {
     const storage = await this.storage.describe()
     const encryption = this.deps.parts.networks.encryption.announcement
     return {
-      hostname: hostname(),
       platform: { architecture: machineName, os: 'linux' },
       resources: {
         nanoCpus: cpus * 1e9,

@@ -8,6 +8,7 @@ import { ManualClock, settle } from '../../support/clocks/manual-clock.js'
 function watched() {
   const clock = new ManualClock()
   const host = {
+    name: 'host1',
     subnets: ['192.0.2.0/24'],
     problem: undefined as string | undefined,
     checks: 0,
@@ -17,6 +18,7 @@ function watched() {
   const events = new EventLog(clock)
   const reports: string[] = []
   const watch = new HostWatch({
+    hostname: () => host.name,
     subnets: (max) => {
       if (host.fails) throw new Error('no netlink')
       return host.subnets.slice(0, max)
@@ -40,7 +42,11 @@ function watched() {
 describe('the host watch', () => {
   it('reports the networks of the host again only after a change', async () => {
     const { host, reports, watch, place, nextCheck, events } = watched()
-    assert.deepEqual(await watch.describe(), { ...host.offers, hostNetworks: { subnets: ['192.0.2.0/24'] } })
+    assert.deepEqual(await watch.describe(), {
+      ...host.offers,
+      hostname: 'host1',
+      hostNetworks: { subnets: ['192.0.2.0/24'] },
+    })
     watch.begin(place, events)
     await nextCheck()
     assert.deepEqual(reports, [])
@@ -54,6 +60,16 @@ describe('the host watch', () => {
     host.subnets = []
     await nextCheck()
     assert.deepEqual(reports, ['changed'])
+  })
+
+  it('reports a new host name', async () => {
+    const { host, reports, watch, place, nextCheck, events } = watched()
+    await watch.describe()
+    watch.begin(place, events)
+    host.name = 'web1'
+    await nextCheck()
+    assert.deepEqual([reports, (await watch.describe()).hostname], [['changed'], 'web1'])
+    watch.end()
   })
 
   it('reports why the host cannot encrypt, and checks again until it can', async () => {
