@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { connectSeqpacket, type SeqpacketConnection } from '#engine/kernel/seqpacket.js'
-import { exec } from '#sys/exec.js'
+import { exec, execOk } from '#sys/exec.js'
 import { eventually } from '#test/support/eventually.js'
 import { PacketPeer } from '#test/support/packet-sockets.js'
 
@@ -121,6 +121,35 @@ describe('a seqpacket connection', () => {
       peer.write('output')
       while (seen.length === 0) await nextTurn()
     }
+  })
+
+  it("gets a flood while all threads of Node's pool hang, as on a stuck disk", async function () {
+    this.timeout(30_000)
+    const pipe = join(folder, 'pipe')
+    await execOk('mkfifo', [pipe])
+    const script = `
+      import { open, openSync } from 'node:fs'
+      const { connectSeqpacket } = await import('#engine/kernel/seqpacket.js')
+      // Opening a pipe waits for its other end.
+      for (let count = 0; count < 4; count++) open(process.argv[2], 'r', () => undefined)
+      const connection = await connectSeqpacket(process.argv[1], {
+        packet: (data) => void connection.write(data),
+        closed: () => openSync(process.argv[2], 'r+'),
+      })`
+    const words = ['--import', 'tsx', '--input-type=module', '-e', script, join(folder, 'attach'), pipe]
+    const env = { ...process.env, UV_THREADPOOL_SIZE: '4' }
+    const stop = new AbortController()
+    closers.push(() => stop.abort())
+    const ended = exec(process.execPath, words, { env, signal: stop.signal })
+    ended.catch(() => undefined)
+    using peer = await eventually('it connects', () => server.accept())
+    const unsent = [...flood]
+    await eventually('all packets have come back', () => {
+      while (unsent[0] !== undefined && peer.write(unsent[0])) unsent.shift()
+      return peer.read().length === flood.length
+    })
+    peer.close()
+    assert.equal((await ended).code, 0)
   })
 
   for (const ending of ['process.exit(0)', 'connection.destroy()'])
