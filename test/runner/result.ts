@@ -16,7 +16,7 @@ export interface Result extends Counts {
   isLeftOut?: boolean
   /** For the failure of a process, the names of the jobs that it has run. */
   suspects?: string[]
-  /** What a failed file did when it ran once more, alone. */
+  /** The outcome of running a failed file again, with no other file beside it. */
   secondRun?: keyof typeof secondRunTexts
 }
 

@@ -19,7 +19,7 @@ const execStartTimeoutMs = 5_000
 const execPollMs = 5
 const freezePollMs = 10
 
-/** What ends the wait for the kernel. */
+/** The wait for the kernel to freeze a container ends when `signal` aborts, or after `pauseMaxMs`. */
 export interface FreezeLimits {
   signal?: AbortSignal
   pauseMaxMs?: number | undefined

@@ -37,7 +37,7 @@ describe('the datagrams of syslog and journald', () => {
 
   it('wait for a slow reader, which gets them all in order', async () => {
     const flooding = flood()
-    await sleep(50)
+    await nextTurn()
     assert.ok(sent < lines.length)
     while (reader.read().length < lines.length) await nextTurn()
     await flooding
@@ -62,7 +62,7 @@ describe('the datagrams of syslog and journald', () => {
 
   it('fail when a full reader vanishes, and reach its successor', async () => {
     const flooding = flood()
-    await sleep(50)
+    await nextTurn()
     reader.close()
     await assert.rejects(flooding, /refused/i)
     reader = PacketPeer.bind('datagram', path)
@@ -72,7 +72,7 @@ describe('the datagrams of syslog and journald', () => {
 
   it('go to a new reader that takes the path of a stuck one', async () => {
     flood().catch(() => undefined)
-    await sleep(50)
+    await nextTurn()
     using stuck = reader
     const next = lines[sent]
     reader = PacketPeer.bind('datagram', path)
@@ -89,7 +89,7 @@ describe('the datagrams of syslog and journald', () => {
 
   it('stop waiting when the sender is closed', async () => {
     const flooding = flood()
-    await sleep(50)
+    await nextTurn()
     sender.close()
     await assert.rejects(flooding, /closed/)
   })

@@ -33,7 +33,7 @@ export const twoCopies = { 'skep.copies': '2', 'skep.copy-every': '1m' }
 export class StandbyFixture implements AsyncDisposable {
   /** `n2 receive` for each question. */
   readonly asked: string[] = []
-  /** What a node may fetch from other nodes, as `NODE IMAGE`. */
+  /** The images that nodes may fetch from other nodes. Each entry is a node and an image, with a space between. */
   readonly allowedImages = new Set<string>()
   /** The results of the events `copy`. */
   readonly events: string[] = []
