@@ -90,6 +90,7 @@ export function newTask(
     assignedGenericResources: [],
   }
   if (service.confinement) task.confinement = service.confinement
+  if (service.spec.defaults) task.hasDefaults = true
   if (logDriver) task.logDriver = logDriver
   if (isJob(service)) task.jobIteration = service.jobStatus?.jobIteration ?? 0
   return task

@@ -18,6 +18,7 @@ type CopiedTask = Lists<
   | 'confinement'
   | 'stopsForRestore'
   | 'listenedBefore'
+  | 'hasDefaults'
 >
 type CopiedStatus = Lists<
   TaskStatus,
@@ -62,6 +63,7 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
   if (task.confinement) stored.confinement = task.confinement
   if (task.stopsForRestore) stored.stopsForRestore = true
   if (task.listenedBefore) stored.listenedBefore = task.listenedBefore
+  if (task.hasDefaults) stored.hasDefaults = true
   return stored
 }
 

@@ -48,6 +48,11 @@ export interface Task {
   confinement?: Confinement
   /** The ports that an earlier task of its slot has reported. Absent if none has, or the task is not ready by its port. */
   listenedBefore?: ListeningPorts
+  /**
+   * Its service had the defaults of `skep deploy` when the task was created, so its node keeps for it what Compose keeps
+   * for a container. This is no part of the spec, so that an upgrade replaces no task.
+   */
+  hasDefaults?: boolean
 }
 
 /** The TCP ports on which others can reach a task's program, in ascending order. */

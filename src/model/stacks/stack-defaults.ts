@@ -1,6 +1,9 @@
 /** The release that brought the defaults of `skep deploy`. Older managers would neither apply nor keep them. */
 export const defaultsSince = '0.5.0'
 
+/** The release from which a stack with the defaults is never worse off than under Compose. */
+export const composeRuleSince = '0.6.0'
+
 /** The name of the defaults in refusals for older managers. */
 export const defaultsFeature = '"skep deploy"'
 

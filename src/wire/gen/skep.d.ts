@@ -2764,6 +2764,9 @@ export namespace skep {
             /** Task listenedBefore. */
             listenedBefore?: (skep.v1.ListeningPorts.$Properties|null);
 
+            /** Task hasDefaults. */
+            hasDefaults?: (boolean|null);
+
             /**
              * Creates a new Task instance using the specified properties.
              * @param [properties] Properties to set
@@ -2864,6 +2867,9 @@ export namespace skep {
 
                 /** Task listenedBefore */
                 listenedBefore?: (skep.v1.ListeningPorts.$Properties|null);
+
+                /** Task hasDefaults */
+                hasDefaults?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

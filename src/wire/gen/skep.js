@@ -4102,6 +4102,7 @@ export const skep = $root.skep = (() => {
             Task.prototype.confinement = null;
             Task.prototype.stopsForRestore = null;
             Task.prototype.listenedBefore = null;
+            Task.prototype.hasDefaults = null;
 
             let $oneOfFields;
 
@@ -4126,6 +4127,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Task.prototype, "_stopsForRestore", {
                 get: $util.oneOfGetter($oneOfFields = ["stopsForRestore"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Task.prototype, "_hasDefaults", {
+                get: $util.oneOfGetter($oneOfFields = ["hasDefaults"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -4188,6 +4195,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(224).bool(message.stopsForRestore);
                 if (message.listenedBefore != null)
                     $root.skep.v1.ListeningPorts.encode(message.listenedBefore, writer.uint32(322).fork(), _depth + 1).ldelim();
+                if (message.hasDefaults != null)
+                    writer.uint32(328).bool(message.hasDefaults);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4383,6 +4392,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.listenedBefore = $root.skep.v1.ListeningPorts.decode(reader, reader.size(), $undefined, _depth + 1, message.listenedBefore);
+                            continue;
+                        }
+                    case 41: {
+                            if (wireType !== 0)
+                                break;
+                            message.hasDefaults = reader.bool();
+                            message._hasDefaults = "hasDefaults";
                             continue;
                         }
                     }

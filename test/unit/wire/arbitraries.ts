@@ -416,6 +416,7 @@ export const anyTask = record<Task>(
     }),
     inPlace: fc.boolean(),
     stopsForRestore: fc.boolean(),
+    hasDefaults: fc.boolean(),
     listenedBefore: record({
       ports: list(fc.nat(65_535)),
       ipv4Only: list(fc.nat(65_535)),
