@@ -1,10 +1,9 @@
-import { anySignal, unlessAborted } from '#base/abort.js'
+import { anySignal } from '#base/abort.js'
 import { kindOf, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Semaphore } from '#base/semaphore.js'
 import { defaults } from '#model/defaults.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
-import type { EventMessage } from '#model/engine-api/system.js'
 import { exitCodeUnknown } from '#model/hosts/host-shutdown.js'
 import type { PortHolders } from '#model/hosts/port-holder.js'
 import { buildFor, listMountedImages } from '#model/images/pinned-image.js'
@@ -13,6 +12,7 @@ import type { ListeningPorts, Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { mountVolumes, type ClusterVolumes } from './cluster-volumes.js'
 import { checkConfinement, checkImageLogins, type LocalOwners } from './confinement.js'
+import { ContainerHealth, hasImageCheck } from './container-health.js'
 import { containerName, containerRequest, containerSpec, TaskLabel } from './container-spec.js'
 import { type Controller, type Observed, ExitError, TaskError, TemporaryError } from './controller.js'
 import { runHooks, type TaskExecs } from './hooks.js'
@@ -25,7 +25,6 @@ import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { isReadyByPort } from '#model/services/readiness.js'
 import { taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
 import { loginFor } from '#model/images/registry-login.js'
-import type { Failure } from '#model/monitoring/failure.js'
 import { errorFields } from '#model/monitoring/failure-message.js'
 import {
   hasRun,
@@ -38,7 +37,7 @@ import {
   type TaskPorts,
 } from './task-engine.js'
 import type { TrafficDeps } from './traffic-checks.js'
-import { failsHealthCheck, unhealthyFailure } from './unhealthy.js'
+import { failsHealthCheck } from './unhealthy.js'
 import { boundAddressOf, publishedPortsOf } from '#model/networks/port-access.js'
 
 /** Shared by all containers of tasks. */
@@ -85,8 +84,6 @@ export class ContainerController implements Controller {
   private readonly name: string
   /** The container's id, once it is known. A user may change the name. */
   private id: string | undefined
-  /** How the health check failed. This ends the task, not the exit code of the stopped container. */
-  private sickness: Failure | undefined
   /** This run of the daemon has written the secrets and configs. */
   private hasFiles = false
   /** This run of the daemon has seen the container run, so the host has not restarted since. */
@@ -98,6 +95,7 @@ export class ContainerController implements Controller {
   /** The ports of a task that is ready by its port, once it is ready. */
   private listening: ListeningPorts | undefined
   private readonly data: LocalData
+  private readonly health: ContainerHealth
 
   constructor(
     private task: Task,
@@ -105,6 +103,10 @@ export class ContainerController implements Controller {
   ) {
     this.data = new LocalData(deps)
     this.name = containerName(task)
+    this.health = new ContainerHealth(this.name, deps, {
+      drain: (signal) => this.drain(signal),
+      stop: (id) => this.stop(id),
+    })
     this.id = task.status.container?.containerId
     this.listening = task.status.container?.listening
   }
@@ -172,8 +174,7 @@ export class ContainerController implements Controller {
       await mountVolumes(this.task, this.deps.volumes, signal)
       await this.writeFiles()
     }
-    const checked = hasHealthCheck(container)
-    using events = checked ? this.deps.events.subscribe((event) => concerns(event, id)) : undefined
+    using events = this.health.subscribe(container)
     try {
       // A container that has run is not started again: its end is the task's.
       if (isNew) {
@@ -185,7 +186,7 @@ export class ContainerController implements Controller {
       await this.postStart(id, signal)
       if (events) {
         changed()
-        await this.healthy(id, events, signal)
+        await this.health.waitUntilHealthy(id, events, signal)
       }
       await this.waitForPorts(id, signal, changed)
     } catch (thrown) {
@@ -205,14 +206,14 @@ export class ContainerController implements Controller {
     else if (reported && !reported.data) void this.data.examine(this.task, container).then((data) => data && changed())
     const ended = new AbortController()
     using either = anySignal(signal, ended.signal)
-    using events = hasHealthCheck(container) ? this.deps.events.subscribe((event) => concerns(event, id)) : undefined
-    const sick = events && this.whenUnhealthy(id, events, either)
+    using events = this.health.subscribe(container)
+    const sick = events && this.health.stopWhenUnhealthy(id, events, either)
     sick?.catch(() => undefined)
     this.watchLaterPorts(container, changed, either)
     try {
       const exit = this.deps.engine.waitForEnd(id, changed, either)
       const result = await (sick ? Promise.race([exit, sick]) : exit)
-      if (this.sickness !== undefined) throw new TaskError(this.sickness)
+      if (this.health.sickness !== undefined) throw new TaskError(this.health.sickness)
       await this.retireEnded(id)
       // Programs end with 0 when they are asked to stop, although their work is not done.
       if (result.stoppedWithHost) throw new TaskError({ kind: 'host-shut-down' })
@@ -238,7 +239,7 @@ export class ContainerController implements Controller {
       if (thrown instanceof TemporaryError) return false
       throw thrown
     }
-    this.sickness = undefined
+    this.health.reset()
     try {
       await this.ensureProofs(signal)
       await limit.run(() => engine.revive(id), signal)
@@ -347,9 +348,9 @@ export class ContainerController implements Controller {
   private async waitForPorts(id: string, signal: AbortSignal, changed: () => void): Promise<void> {
     const inspect = async (): Promise<ContainerInspectResponse> => {
       const container = await this.inspect()
-      const { Running: isRunning, ExitCode: exitCode = 0, Error: error, Health: health } = container.State ?? {}
+      const { Running: isRunning, ExitCode: exitCode = 0, Error: error } = container.State ?? {}
       if (!isRunning && exitCode !== 0) throw await this.exitError(id, exitCode, error)
-      if (health?.Status === 'unhealthy') await this.stopSick(id, unhealthyFailure(health))
+      await this.health.stopIfUnhealthy(container)
       return container
     }
     const onProblem = (text: string): void => {
@@ -461,43 +462,6 @@ export class ContainerController implements Controller {
     this.wasUp = true
   }
 
-  private async healthy(id: string, events: AsyncIterable<EventMessage>, signal: AbortSignal): Promise<void> {
-    const judge = async (): Promise<boolean> => {
-      const { State: state } = await this.deps.engine.inspect(id, { size: false })
-      if (state?.Health?.Status === 'healthy') return true
-      if (state?.Health?.Status === 'unhealthy') await this.stopSick(id, unhealthyFailure(state.Health))
-      if (state?.Running) return false
-      if ((state?.ExitCode ?? 0) !== 0) throw new ExitError(state?.ExitCode ?? 0, state?.Error)
-      return true
-    }
-    if (await judge()) return
-    for await (const _event of untilAborted(events, signal)) if (await judge()) return
-    throw new TaskError(`${this.name}: the engine is shutting down`)
-  }
-
-  /** Stops the container and rejects when its health check fails. */
-  private async whenUnhealthy(id: string, events: AsyncIterable<EventMessage>, signal: AbortSignal): Promise<never> {
-    const check = async (): Promise<void> => {
-      const { State: state } = await this.deps.engine.inspect(id, { size: false })
-      if (state?.Running && state.Health?.Status === 'unhealthy') {
-        const sickness = unhealthyFailure(state.Health)
-        this.sickness = sickness
-        await this.drain(signal)
-        await this.stopSick(id, sickness)
-      }
-    }
-    await check()
-    for await (const event of untilAborted(events, signal)) if (event.Action?.startsWith('health_status')) await check()
-    // The engine's events ended, so the result of the wait counts.
-    return unlessAborted(new Promise<never>(() => undefined), signal)
-  }
-
-  private async stopSick(id: string, sickness: Failure): Promise<never> {
-    this.sickness = sickness
-    await this.stop(id)
-    throw new TaskError(sickness)
-  }
-
   /** Stops the container for good, so that nobody starts it beside the task's replacement. */
   private async stop(ref: string): Promise<void> {
     await ignoreErrors(
@@ -538,35 +502,11 @@ export class ContainerController implements Controller {
   }
 }
 
-function concerns(event: EventMessage, id: string): boolean {
-  if (event.Type !== 'container' || event.Actor?.ID !== id) return false
-  return event.Action === 'die' || event.Action === 'destroy' || (event.Action?.startsWith('health_status') ?? false)
-}
-
-function hasHealthCheck(container: ContainerInspectResponse): boolean {
-  const test = container.Config?.Healthcheck?.Test ?? []
-  return test.length > 0 && test[0] !== 'NONE'
-}
-
-function hasImageCheck({ spec }: Task, container: ContainerInspectResponse): boolean {
-  return hasHealthCheck(container) && !spec.container?.healthCheck?.test.length
-}
-
 async function ignoreErrors(kinds: readonly string[], work: Promise<void>): Promise<void> {
   try {
     await work
   } catch (thrown) {
     if (!kinds.includes(kindOf(thrown))) throw thrown
-  }
-}
-
-/** Events until the signal is aborted, which rejects with its reason. */
-async function* untilAborted<T>(events: AsyncIterable<T>, signal: AbortSignal): AsyncGenerator<T, void, undefined> {
-  const iterator = events[Symbol.asyncIterator]()
-  for (;;) {
-    const next = await unlessAborted(iterator.next(), signal)
-    if (next.done) return
-    yield next.value
   }
 }
 

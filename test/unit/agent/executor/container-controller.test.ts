@@ -425,7 +425,7 @@ describe('the container controller', () => {
     await controller.prepare(never)
     async function* none(): AsyncGenerator<never> {}
     await assert.rejects(
-      controller['whenUnhealthy']('1'.padStart(64, '0'), none(), AbortSignal.abort(new Error('over'))),
+      controller['health'].stopWhenUnhealthy('1'.padStart(64, '0'), none(), AbortSignal.abort(new Error('over'))),
       /over/,
     )
   })
