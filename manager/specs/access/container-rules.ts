@@ -80,6 +80,9 @@ function securityMode(option: string): Rule<string> {
   return (mode) => (mode === 'default' ? [] : [allow('SecurityOpt', option)])
 }
 
+/** The name is one in the service's own stack. */
+const namespaceOwner: Rule<string> = open
+
 /** What a deployer needs for each field of a service's container. */
 export const containerRule = fields<ContainerSpec>(
   {
@@ -139,6 +142,7 @@ export const containerRule = fields<ContainerSpec>(
 
     pidMode: only('PidMode'),
     ipcMode: only('IpcMode', ['none', 'private', 'shareable']),
+    sharedNamespaces: fields({ network: namespaceOwner, pid: namespaceOwner, ipc: namespaceOwner }),
     utsMode: only('UTSMode'),
     usernsMode: only('UsernsMode', ['auto']),
     cgroupnsMode: only('CgroupnsMode', ['private']),

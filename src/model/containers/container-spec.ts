@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { isAddress } from '../networks/address-text.js'
 import { blockLimits, containerHook, deviceRequest } from './container-extensions.js'
+import { sharedNamespaces } from './shared-namespaces.js'
 import { address, anyObject, hostLine, shape } from '../schema/json-check.js'
 import { pinnedImage } from '../images/pinned-image.js'
 import {
@@ -298,6 +299,7 @@ export const containerSpec = message('ContainerSpec', {
   preStop: field(53, 'Skep.PreStop', listOf(containerHook)),
   /** Set by the daemon that takes the spec. */
   fixedImage: optional(54, 'Skep.FixedImage', pinnedImage),
+  sharedNamespaces: part(55, 'Skep.SharedNamespaces', sharedNamespaces),
 })
 
 const securityOption =

@@ -4,6 +4,7 @@ import { scheduleSettings } from './schedule-settings.js'
 import { serviceSettings } from './service-settings.js'
 import type { Carrier, Setting, SpecFeature } from './setting.js'
 import { volumeSettings } from './volume-settings.js'
+import { sharedNamespacesFeature, sharedNamespacesOf } from '../containers/shared-namespaces.js'
 import type { Labels } from '../data/backup-labels.js'
 import type { ServiceSpec as ServiceSpecJson } from '../engine-api/swarm.js'
 import { listShippedMounts, shippingFeature } from '../images/shipped-image.js'
@@ -84,7 +85,10 @@ export function featuresIn(sets: readonly LabelSet[], others: readonly SpecFeatu
 
 /** The features that a spec uses, the newest first. */
 export function featuresOfSpec(spec: Pick<ServiceSpec, 'labels' | 'task'>): SpecFeature[] {
-  return featuresIn(labelSetsOf(spec), listShippedMounts(spec.task).length > 0 ? [shippingFeature] : [])
+  return featuresIn(labelSetsOf(spec), [
+    ...(listShippedMounts(spec.task).length > 0 ? [shippingFeature] : []),
+    ...(sharedNamespacesOf(spec).length > 0 ? [sharedNamespacesFeature] : []),
+  ])
 }
 
 /** The newest feature of a spec that some nodes of a swarm may lack, and that the nodes of its tasks need. */

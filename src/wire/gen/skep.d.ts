@@ -21341,6 +21341,83 @@ export namespace skep {
         }
 
         /**
+         * Properties of a SharedNamespaces.
+         * @deprecated Use skep.v1.SharedNamespaces.$Properties instead.
+         */
+        interface ISharedNamespaces extends skep.v1.SharedNamespaces.$Properties {
+        }
+
+        /** Represents a SharedNamespaces. */
+        class SharedNamespaces {
+
+            /**
+             * Constructs a new SharedNamespaces.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SharedNamespaces.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SharedNamespaces network. */
+            network: string;
+
+            /** SharedNamespaces pid. */
+            pid: string;
+
+            /** SharedNamespaces ipc. */
+            ipc: string;
+
+            /**
+             * Creates a new SharedNamespaces instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SharedNamespaces instance
+             */
+            static create(properties: skep.v1.SharedNamespaces.$Shape): skep.v1.SharedNamespaces & skep.v1.SharedNamespaces.$Shape;
+            static create(properties?: skep.v1.SharedNamespaces.$Properties): skep.v1.SharedNamespaces;
+
+            /**
+             * Encodes the specified SharedNamespaces message. Does not implicitly {@link skep.v1.SharedNamespaces.verify|verify} messages.
+             * @param message SharedNamespaces message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SharedNamespaces.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SharedNamespaces message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SharedNamespaces & skep.v1.SharedNamespaces.$Shape} SharedNamespaces
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SharedNamespaces & skep.v1.SharedNamespaces.$Shape;
+        }
+
+        namespace SharedNamespaces {
+
+            /** Properties of a SharedNamespaces. */
+            interface $Properties {
+
+                /** SharedNamespaces network */
+                network?: (string|null);
+
+                /** SharedNamespaces pid */
+                pid?: (string|null);
+
+                /** SharedNamespaces ipc */
+                ipc?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SharedNamespaces. */
+            type $Shape = skep.v1.SharedNamespaces.$Properties;
+        }
+
+        /**
          * Properties of a ContainerSpec.
          * @deprecated Use skep.v1.ContainerSpec.$Properties instead.
          */
@@ -21520,6 +21597,9 @@ export namespace skep {
 
             /** ContainerSpec fixedImage. */
             fixedImage?: (skep.v1.FixedImage.$Properties|null);
+
+            /** ContainerSpec sharedNamespaces. */
+            sharedNamespaces?: (skep.v1.SharedNamespaces.$Properties|null);
 
             /**
              * Creates a new ContainerSpec instance using the specified properties.
@@ -21714,6 +21794,9 @@ export namespace skep {
 
                 /** ContainerSpec fixedImage */
                 fixedImage?: (skep.v1.FixedImage.$Properties|null);
+
+                /** ContainerSpec sharedNamespaces */
+                sharedNamespaces?: (skep.v1.SharedNamespaces.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -32988,6 +32988,116 @@ export const skep = $root.skep = (() => {
             return ContainerHook;
         })();
 
+        v1.SharedNamespaces = (function() {
+
+            const SharedNamespaces = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SharedNamespaces.prototype.network = "";
+            SharedNamespaces.prototype.pid = "";
+            SharedNamespaces.prototype.ipc = "";
+
+            SharedNamespaces.create = function(properties) {
+                return new SharedNamespaces(properties);
+            };
+
+            SharedNamespaces.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.network != null && message.network !== "")
+                    writer.uint32(10).string(message.network);
+                if (message.pid != null && message.pid !== "")
+                    writer.uint32(18).string(message.pid);
+                if (message.ipc != null && message.ipc !== "")
+                    writer.uint32(26).string(message.ipc);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SharedNamespaces.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SharedNamespaces();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.network = value;
+                            else
+                                delete message.network;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.pid = value;
+                            else
+                                delete message.pid;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.ipc = value;
+                            else
+                                delete message.ipc;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SharedNamespaces;
+        })();
+
         v1.ContainerSpec = (function() {
 
             const ContainerSpec = function (properties) {
@@ -33071,6 +33181,7 @@ export const skep = $root.skep = (() => {
             ContainerSpec.prototype.postStart = $util.emptyArray;
             ContainerSpec.prototype.preStop = $util.emptyArray;
             ContainerSpec.prototype.fixedImage = null;
+            ContainerSpec.prototype.sharedNamespaces = null;
 
             let $oneOfFields;
 
@@ -33327,6 +33438,8 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.ContainerHook.encode(message.preStop[i], writer.uint32(426).fork(), _depth + 1).ldelim();
                 if (message.fixedImage != null)
                     $root.skep.v1.FixedImage.encode(message.fixedImage, writer.uint32(434).fork(), _depth + 1).ldelim();
+                if (message.sharedNamespaces != null)
+                    $root.skep.v1.SharedNamespaces.encode(message.sharedNamespaces, writer.uint32(442).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -33855,6 +33968,12 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.fixedImage = $root.skep.v1.FixedImage.decode(reader, reader.size(), $undefined, _depth + 1, message.fixedImage);
+                            continue;
+                        }
+                    case 55: {
+                            if (wireType !== 2)
+                                break;
+                            message.sharedNamespaces = $root.skep.v1.SharedNamespaces.decode(reader, reader.size(), $undefined, _depth + 1, message.sharedNamespaces);
                             continue;
                         }
                     }

@@ -81,6 +81,8 @@ export const sealContainer = fields<ContainerSpec>({
   ipcMode: drop('shared namespaces', ['none', 'private', 'shareable']),
   utsMode: drop('shared namespaces'),
   cgroupnsMode: drop('shared namespaces', ['private']),
+  // These are services of the copy itself.
+  sharedNamespaces: keep,
   // It decides who owns the restored files, and opens no way out.
   usernsMode: keep,
 

@@ -1,0 +1,40 @@
+import { text } from '../schema/kinds.js'
+import { field, message } from '../schema/message.js'
+import type { ServiceSpec } from '../service.js'
+import type { SpecFeature } from '../settings/setting.js'
+import { composeRuleSince } from '../stacks/stack-defaults.js'
+import { stackLabel } from '../stacks/stack.js'
+
+/**
+ * The services whose namespaces a container joins, as with `network_mode: service:vpn`. Each has its name in the stack's
+ * file, so a copy of the stack under another name joins its own services.
+ */
+export const sharedNamespaces = message('SharedNamespaces', {
+  network: field(1, 'Network', text),
+  pid: field(2, 'Pid', text),
+  ipc: field(3, 'Ipc', text),
+})
+
+export const namespaceKinds = ['network', 'pid', 'ipc'] as const
+export type NamespaceKind = (typeof namespaceKinds)[number]
+
+export const sharedNamespacesFeature: SpecFeature = {
+  name: 'sharing a namespace with another service',
+  since: composeRuleSince,
+  isForAgents: true,
+}
+
+/** A service's spec, or a task's spec with the labels of its service. */
+type Joiner = Pick<ServiceSpec, 'labels' | 'task'>
+
+/** The full name of the service whose namespace of this kind a spec joins. */
+export function namespaceOwnerOf({ labels, task }: Joiner, kind: NamespaceKind): string | undefined {
+  const name = task.container?.sharedNamespaces?.[kind]
+  return name ? `${labels[stackLabel] ?? ''}_${name}` : undefined
+}
+
+/** The full names of the services whose namespaces a spec joins, each once. */
+export function sharedNamespacesOf(spec: Joiner): string[] {
+  if (!spec.task.container?.sharedNamespaces) return []
+  return [...new Set(namespaceKinds.flatMap((kind) => namespaceOwnerOf(spec, kind) ?? []))]
+}
