@@ -20,6 +20,7 @@ import { requireUnkeptPorts } from './host-ports.js'
 import { findImageVolumes } from './image-volumes.js'
 import { LocalData, type LocalDataDeps } from './local-data.js'
 import { attach, type ClusterNetworks } from './network-attachment.js'
+import { reportedHostname } from './replica-hostname.js'
 import { taskFiles, type FileKeeper, type FileSource } from './task-files.js'
 import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { isReadyByPort } from '#model/services/readiness.js'
@@ -275,6 +276,7 @@ export class ContainerController implements Controller {
     // After a failed start, there is only an exit code.
     if (!container || (!hasRun(container) && ExitCode === 0)) return {}
     const data = this.task.status.container?.data ?? (await this.data.examine(this.task, container))
+    const hostname = reportedHostname(this.task, container)
     return {
       container: {
         containerId: container.Id ?? '',
@@ -282,6 +284,7 @@ export class ContainerController implements Controller {
         exitCode: ExitCode,
         imageVolume: findImageVolumes(container)[0]?.path ?? '',
         ...(data && { data }),
+        ...(hostname && { hostname }),
         ...(hasImageCheck(this.task, container) && { hasImageCheck: true }),
         ...(failsHealthCheck(container) && { failsHealthCheck: true }),
         ...(this.listening && { listening: this.listening }),

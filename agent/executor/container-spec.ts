@@ -29,6 +29,7 @@ import type { TaskTemplateValues } from '#model/services/task-template.js'
 import type { MountedSource } from './cluster-volumes.js'
 import { TaskError } from './controller.js'
 import type { AttachmentPlan } from './network-attachment.js'
+import { assignedHostname } from './replica-hostname.js'
 import { fillIn, taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
 import { publishedPortsOf } from '#model/networks/port-access.js'
 
@@ -73,6 +74,7 @@ export function containerRequest(
 ): ContainerRequest {
   const spec = containerSpec(task)
   const values = taskTemplateValues(task, node)
+  const hostname = spec.hostname === '' ? assignedHostname(task, network.mode) : fillIn(spec.hostname, values)
   const binds = files.map(
     ({ source, target }): Mount => ({
       Type: 'bind',
@@ -85,7 +87,7 @@ export function containerRequest(
     Image: spec.image,
     ...(spec.command.length > 0 && { Entrypoint: spec.command }),
     ...(spec.args.length > 0 && { Cmd: spec.args }),
-    ...(spec.hostname !== '' && { Hostname: fillIn(spec.hostname, values) }),
+    ...(hostname && { Hostname: hostname }),
     ...(spec.domainname && { Domainname: spec.domainname }),
     Env: [...spec.env.map((line) => fillIn(line, values)), ...genericResourceEnv(task.assignedGenericResources)],
     ...(spec.dir !== '' && { WorkingDir: spec.dir }),

@@ -1,3 +1,4 @@
+import { must } from '#base/assert.js'
 import { invalid } from '#base/errors.js'
 import type { FirstTask } from '#model/stacks/change-plan.js'
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
@@ -5,9 +6,11 @@ import { dataOf } from '#model/data/task-data.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { nodeName, type Node } from '#model/node.js'
 import { isJobMode, type Service } from '#model/service.js'
+import { namesReplicas, replicaKey } from '#model/services/replica-hostname.js'
 import { TaskState } from '#model/task-state.js'
 import { directoryRecordsOf } from '../data/rules/directory-homes.js'
 import { boundVolumes } from '../data/rules/volume-homes.js'
+import { keepHostnames } from '../orchestrator/rules/kept-hostnames.js'
 import { newTask, type TaskFactory } from '../orchestrator/task-factory.js'
 import type { WriteTx } from '../store/store.js'
 
@@ -17,6 +20,9 @@ export function createFirstTasks(tx: WriteTx, factory: TaskFactory, service: Ser
   const places = new Set(tasks.map(({ slot, nodeId }) => (slots === undefined ? nodeId : slot)))
   if (places.size < tasks.length || tasks.some(({ slot }) => (slot === 0) !== (slots === undefined)))
     throw invalid('each of its first tasks needs its own slot from 1, or in a global service its own node and slot 0')
+  const names = tasks.flatMap((task) => (task.hostname ? [[replicaKey(task), task.hostname]] : []))
+  if (namesReplicas(service.spec))
+    keepHostnames(tx, must(tx.get('service', service.id), 'it was written'), Object.fromEntries(names))
   for (const [at, { slot, nodeId, isComplete }] of tasks.entries()) {
     const node = tx.get('node', nodeId)
     if (!node) throw invalid(`the node ${nodeId} of one of its first tasks is not in the swarm`)

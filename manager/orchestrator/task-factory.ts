@@ -9,6 +9,7 @@ import type { TaskId } from '#model/ids.js'
 import type { Node } from '#model/node.js'
 import type { Annotations } from '#model/object.js'
 import { UpdateState, type Service, type ServiceSpec, type TaskSpec } from '#model/service.js'
+import { replicaHostname, replicaKey } from '#model/services/replica-hostname.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { routeLabelsOf } from '#model/http/task-routes.js'
 import { TaskState, isFailure } from '#model/task-state.js'
@@ -91,6 +92,8 @@ export function newTask(
   }
   if (service.confinement) task.confinement = service.confinement
   if (service.spec.defaults) task.hasDefaults = true
+  const hostname = replicaHostname(service, replicaKey(task))
+  if (hostname) task.hostname = hostname
   if (logDriver) task.logDriver = logDriver
   if (isJob(service)) task.jobIteration = service.jobStatus?.jobIteration ?? 0
   return task

@@ -25,6 +25,7 @@ import { firstRollout, isWithoutRollout, nextRollout } from './rollouts.js'
 import { withScheduleIfValid } from './schedule.js'
 import { historyAfterUpdate, makesSameTasks, withWorked } from './worked.js'
 import { recordDecision } from '../activities/rules/decisions.js'
+import { restoredHostnames, withHostnames } from '../orchestrator/rules/kept-hostnames.js'
 import { checkNewBackupsUnprotected, checkUpdateUnprotected } from '../stacks/rules/protection.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
@@ -146,7 +147,10 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
       withScheduleIfValid(tx, { ...service, ...records, ...rollouts, ...failed }, change.service, nowMs),
     )
   } else {
-    const service = { ...created(id, admitted.spec, nowMs), ...records }
+    const service = withHostnames(
+      { ...created(id, admitted.spec, nowMs), ...records },
+      restoredHostnames(tx.base, sent),
+    )
     const next =
       change.cause === 'restore' ? readyToStart(tx, service) : holdForMigration(tx, undefined, service, alongside)
     tx.create('service', withScheduleIfValid(tx, next, undefined, nowMs))

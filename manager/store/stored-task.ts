@@ -19,6 +19,7 @@ type CopiedTask = Lists<
   | 'stopsForRestore'
   | 'listenedBefore'
   | 'hasDefaults'
+  | 'hostname'
 >
 type CopiedStatus = Lists<
   TaskStatus,
@@ -64,6 +65,7 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
   if (task.stopsForRestore) stored.stopsForRestore = true
   if (task.listenedBefore) stored.listenedBefore = task.listenedBefore
   if (task.hasDefaults) stored.hasDefaults = true
+  if (task.hostname) stored.hostname = task.hostname
   return stored
 }
 

@@ -49,7 +49,7 @@ export interface Changes {
   /** New volumes that the client fills first, with the nodes from the plan's `VolumeNodes`. For that plan, these are empty. */
   FilledVolumes?: Record<string, string>
   /** The nodes on which new services begin, and their tasks that have completed in another swarm. Only for admins. */
-  FirstTasks?: { Service: string; Slot: number; NodeID: string; IsComplete: boolean }[]
+  FirstTasks?: { Service: string; Slot: number; NodeID: string; IsComplete: boolean; Hostname?: string }[]
 }
 
 /** Not in Docker's API: what changes would do to the cluster, and doing them. */

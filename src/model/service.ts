@@ -12,6 +12,7 @@ import type { ServiceId } from './ids.js'
 import type { JobRuns } from './jobs/job-runs.js'
 import { platform } from './node.js'
 import { annotations, driver, type Meta } from './object.js'
+import type { KeptHostnames } from './services/replica-hostname.js'
 import type { MoveFailures, TaskMove } from './services/rebalance.js'
 import type { Rollouts } from './services/rollout-record.js'
 import { resourceRequirements } from './services/resources.js'
@@ -375,6 +376,8 @@ export interface Service {
   slotAddresses?: { kept: SlotAddresses[] }
   /** The digests that following its image does not deploy again, the oldest first. Absent without any. */
   failedDigests?: { digests: string[] }
+  /** The host names that its replicas had before an upgrade, a takeover or a restore, and keep. Absent without any. */
+  hostnames?: { kept: KeptHostnames }
 }
 
 export interface SlotAddresses {

@@ -53,6 +53,8 @@ export interface Task {
    * for a container. This is no part of the spec, so that an upgrade replaces no task.
    */
   hasDefaults?: boolean
+  /** The host name of its replica, if it has the defaults and its spec sets none. Older nodes ignore it. */
+  hostname?: string
 }
 
 /** The TCP ports on which others can reach a task's program, in ascending order. */
@@ -150,6 +152,8 @@ export interface ContainerStatus {
   failsHealthCheck?: boolean
   /** Set once a task that is ready by its port has become ready. Ports that open in the next minute are added. */
   listening?: ListeningPorts
+  /** Set if the container has its host name from `Task.hostname`. */
+  hostname?: string
 }
 
 /** The facts about a task's data that only its node knows. */
@@ -193,6 +197,11 @@ export function shownSlot({ slot, jobIteration }: Pick<Task, 'slot' | 'jobIterat
 /** Whether the task was given to its node and has not ended. */
 export function isPlaced({ nodeId, status }: Pick<Task, 'nodeId' | 'status'>): boolean {
   return nodeId !== '' && status.state >= TaskState.assigned && status.state <= TaskState.running
+}
+
+/** Whether its node has reported on its container. A task that is starting names one before anything has happened to it. */
+export function isExamined({ status: { container } }: Pick<Task, 'status'>): boolean {
+  return container !== undefined && (container.imageVolume !== undefined || container.pid > 0)
 }
 
 /** Whether the task was given up before a node got it. No node will report its end. */

@@ -5,6 +5,7 @@ import { directoryLocationPrefix } from '#model/data/directory-location.js'
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
+import { NodeState } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { FirstTask } from '#model/stacks/change-plan.js'
 import { recordTakeOver } from '../../control/restored-volumes.js'
@@ -28,8 +29,20 @@ export function listFirstTasks(
     )
     const all = [...(isComplete ? listPastRuns(tx, stack, spec, parts) : []), ...placed]
     const unique = new Map(all.map((one) => [one.slot || one.nodeId, { ...one, service: spec.name, isComplete }]))
-    return [...unique.values()].sort((a, b) => a.slot - b.slot)
+    return withNameOfLostNode(
+      tx,
+      spec,
+      [...unique.values()].sort((a, b) => a.slot - b.slot),
+    )
   })
+}
+
+/** The replica of a global service belongs to its node. If there was only one, the node that gets its data takes its place. */
+function withNameOfLostNode(tx: ReadTx, spec: ServiceSpec, tasks: FirstTask[]): FirstTask[] {
+  const [saved, other] = Object.entries(spec.defaults?.hostnames?.kept ?? {})
+  if (!saved || other || tasks.length !== 1 || slotCountOf(spec) !== undefined) return tasks
+  const [nodeId, hostname] = saved
+  return tx.get('node', nodeId)?.status.state === NodeState.ready ? tasks : tasks.map((task) => ({ ...task, hostname }))
 }
 
 /** A run's node is recorded as that of its volumes, so it has to be the node that has them. */

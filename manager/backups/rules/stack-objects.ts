@@ -10,6 +10,7 @@ import { commitOf } from '#model/stacks/stack-record.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import { listSavedServices } from './policy.js'
+import { withSavedHostnames } from '../../orchestrator/rules/kept-hostnames.js'
 import { scheduledMountsOf } from '../../data/rules/backup-plans.js'
 import { runsToEnd } from '../../orchestrator/rules/migrations.js'
 import { hasDefaults } from '../../stacks/rules/defaults.js'
@@ -26,7 +27,7 @@ export function savedSpecOf(service: Service): ServiceSpec {
 
 /** The objects of a stack as they are now. References to secrets and configs have no ids, and networks go by name. */
 export function describeStackObjects(tx: ReadTx, stack: string, services = listSavedServices(tx, stack)): StackObjects {
-  const specs = services.map(savedSpecOf)
+  const specs = services.map((service) => withSavedHostnames(tx, service, savedSpecOf(service)))
   const namedSecrets = services.flatMap((service) => {
     const spec = savedSpecOf(service)
     return [

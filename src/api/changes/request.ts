@@ -10,6 +10,7 @@ import {
   flag,
   listOf,
   mapOf,
+  maybe,
   orNull,
   shape,
   text,
@@ -49,16 +50,23 @@ type SentChanges = Omit<ChangeRequest, 'networks'> & {
   plannedImages: string[]
 }
 
-const firstTaskJson = complete<{ Service: string; Slot: number; NodeID: string; IsComplete: boolean }>({
+const firstTaskJson = complete<{
+  Service: string
+  Slot: number
+  NodeID: string
+  IsComplete: boolean
+  Hostname?: string
+}>({
   Service: text,
   Slot: count,
   NodeID: text,
   IsComplete: flag,
+  Hostname: maybe(text),
 })
 
 const firstTask: Check<FirstTask> = (value, path) => {
-  const { Service: service, Slot: slot, NodeID: nodeId, IsComplete: isComplete } = firstTaskJson(value, path)
-  return { service, slot, nodeId, isComplete }
+  const { Service: service, Slot: slot, NodeID: nodeId, IsComplete: isComplete, Hostname } = firstTaskJson(value, path)
+  return { service, slot, nodeId, isComplete, ...(Hostname && { hostname: Hostname }) }
 }
 
 const originJson = complete<StackOriginJson>({ Machine: text, Directory: text, Repository: text })

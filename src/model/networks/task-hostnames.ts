@@ -1,33 +1,26 @@
 import { StatusError } from '#base/errors.js'
 import { httpRoutesOf, namesOf } from '../http/http-route.js'
 import type { ServiceSpec } from '../service.js'
+import { givenHostnameOf } from '../services/replica-hostname.js'
 import { clusterOf } from '../services/service-cluster.js'
 import type { TaskTemplateValues } from '../services/task-template.js'
 import { fillIn, taskTemplateValues, type TemplateNode } from '../services/task-template-values.js'
 import { isHelperJob } from '../jobs/helper-job.js'
 import type { Annotations } from '../object.js'
-import { TaskState } from '../task-state.js'
 import type { Task } from '../task.js'
 
 /* The host names of tasks, as the name server knows them: in lower case, and only those that DNS can carry. */
 
 /** A host name is foreseen for so many slots of a service. The others have theirs while they have a task. */
 const foreseenSlotsMax = 100
-/** Without `--hostname`, a container has the start of its id as its host name. */
-const shortIdLength = 12
 
 /** The name that leads to the task, whose service has this spec. Undefined without one. */
 export function hostnameOf(task: Task, spec: ServiceSpec, node: TemplateNode): string | undefined {
   const template = task.spec.container?.hostname ?? ''
-  if (template === '') return defaultHostnameOf(task)
+  // A task without a health check reports no process before it serves, so its name costs the nodes no further message.
+  if (template === '') return givenHostnameOf(task)
   const name = borrowsSpec(task.serviceAnnotations) ? '' : fillInName(template, taskTemplateValues(task, node))
   return isHostname(name) && !leadsOutside(name, spec, node.hostname) ? name : undefined
-}
-
-/** A task without a health check reports no process before it serves, so its name costs the nodes no further message. */
-function defaultHostnameOf({ status: { state, container } }: Task): string | undefined {
-  const hasStarted = state >= TaskState.running || (container?.pid ?? 0) > 0
-  return (hasStarted && container?.containerId.slice(0, shortIdLength)) || undefined
 }
 
 /**

@@ -1,4 +1,4 @@
-import { flag, oneOf, texts, listOf } from '../schema/kinds.js'
+import { flag, oneOf, options, texts, listOf } from '../schema/kinds.js'
 import { field, message, optional, type ModelOf } from '../schema/message.js'
 
 /** The settings that a client can leave to the defaults. `update` and `rollback` mean that the whole section is absent. */
@@ -39,5 +39,7 @@ export const defaultsRecord = message('DefaultsRecord', {
   /** Whether its Compose file has `expose`. Absent if no client has said. */
   isExposed: optional(4, '', flag),
   image: optional(5, '', imageTraits),
+  /** Only in a backup: the host names of the replicas, which a restore gives to `Service.hostnames`. */
+  hostnames: optional(65, '', message('SavedHostnames', { kept: field(1, '', options) })),
 })
 export interface DefaultsRecord extends ModelOf<typeof defaultsRecord.fields> {}

@@ -68,6 +68,8 @@ export interface FirstTask {
   slot: number
   nodeId: string
   isComplete: boolean
+  /** The host name of the container that it replaces, which a replica of `skep deploy` keeps. */
+  hostname?: string
 }
 
 /** What plans and results say about a stack as a whole. */

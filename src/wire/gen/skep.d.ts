@@ -851,6 +851,9 @@ export namespace skep {
             /** Service failedDigests. */
             failedDigests?: (skep.v1.FailedDigests.$Properties|null);
 
+            /** Service hostnames. */
+            hostnames?: (skep.v1.KeptHostnames.$Properties|null);
+
             /**
              * Creates a new Service instance using the specified properties.
              * @param [properties] Properties to set
@@ -961,6 +964,9 @@ export namespace skep {
                 /** Service failedDigests */
                 failedDigests?: (skep.v1.FailedDigests.$Properties|null);
 
+                /** Service hostnames */
+                hostnames?: (skep.v1.KeptHostnames.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -1044,6 +1050,71 @@ export namespace skep {
 
             /** Shape of a StopWait. */
             type $Shape = skep.v1.StopWait.$Properties;
+        }
+
+        /**
+         * Properties of a KeptHostnames.
+         * @deprecated Use skep.v1.KeptHostnames.$Properties instead.
+         */
+        interface IKeptHostnames extends skep.v1.KeptHostnames.$Properties {
+        }
+
+        /** Represents a KeptHostnames. */
+        class KeptHostnames {
+
+            /**
+             * Constructs a new KeptHostnames.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.KeptHostnames.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** KeptHostnames kept. */
+            kept: { [k: string]: string };
+
+            /**
+             * Creates a new KeptHostnames instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns KeptHostnames instance
+             */
+            static create(properties: skep.v1.KeptHostnames.$Shape): skep.v1.KeptHostnames & skep.v1.KeptHostnames.$Shape;
+            static create(properties?: skep.v1.KeptHostnames.$Properties): skep.v1.KeptHostnames;
+
+            /**
+             * Encodes the specified KeptHostnames message. Does not implicitly {@link skep.v1.KeptHostnames.verify|verify} messages.
+             * @param message KeptHostnames message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.KeptHostnames.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeptHostnames message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.KeptHostnames & skep.v1.KeptHostnames.$Shape} KeptHostnames
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.KeptHostnames & skep.v1.KeptHostnames.$Shape;
+        }
+
+        namespace KeptHostnames {
+
+            /** Properties of a KeptHostnames. */
+            interface $Properties {
+
+                /** KeptHostnames kept */
+                kept?: ({ [k: string]: string }|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a KeptHostnames. */
+            type $Shape = skep.v1.KeptHostnames.$Properties;
         }
 
         /**
@@ -2767,6 +2838,9 @@ export namespace skep {
             /** Task hasDefaults. */
             hasDefaults?: (boolean|null);
 
+            /** Task hostname. */
+            hostname?: (string|null);
+
             /**
              * Creates a new Task instance using the specified properties.
              * @param [properties] Properties to set
@@ -2870,6 +2944,9 @@ export namespace skep {
 
                 /** Task hasDefaults */
                 hasDefaults?: (boolean|null);
+
+                /** Task hostname */
+                hostname?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -18780,6 +18857,9 @@ export namespace skep {
             /** ContainerStatus listening. */
             listening?: (skep.v1.ListeningPorts.$Properties|null);
 
+            /** ContainerStatus hostname. */
+            hostname?: (string|null);
+
             /**
              * Creates a new ContainerStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -18835,6 +18915,9 @@ export namespace skep {
 
                 /** ContainerStatus listening */
                 listening?: (skep.v1.ListeningPorts.$Properties|null);
+
+                /** ContainerStatus hostname */
+                hostname?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -23449,6 +23532,71 @@ export namespace skep {
         }
 
         /**
+         * Properties of a SavedHostnames.
+         * @deprecated Use skep.v1.SavedHostnames.$Properties instead.
+         */
+        interface ISavedHostnames extends skep.v1.SavedHostnames.$Properties {
+        }
+
+        /** Represents a SavedHostnames. */
+        class SavedHostnames {
+
+            /**
+             * Constructs a new SavedHostnames.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SavedHostnames.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SavedHostnames kept. */
+            kept: { [k: string]: string };
+
+            /**
+             * Creates a new SavedHostnames instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SavedHostnames instance
+             */
+            static create(properties: skep.v1.SavedHostnames.$Shape): skep.v1.SavedHostnames & skep.v1.SavedHostnames.$Shape;
+            static create(properties?: skep.v1.SavedHostnames.$Properties): skep.v1.SavedHostnames;
+
+            /**
+             * Encodes the specified SavedHostnames message. Does not implicitly {@link skep.v1.SavedHostnames.verify|verify} messages.
+             * @param message SavedHostnames message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SavedHostnames.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SavedHostnames message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SavedHostnames & skep.v1.SavedHostnames.$Shape} SavedHostnames
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SavedHostnames & skep.v1.SavedHostnames.$Shape;
+        }
+
+        namespace SavedHostnames {
+
+            /** Properties of a SavedHostnames. */
+            interface $Properties {
+
+                /** SavedHostnames kept */
+                kept?: ({ [k: string]: string }|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SavedHostnames. */
+            type $Shape = skep.v1.SavedHostnames.$Properties;
+        }
+
+        /**
          * Properties of a DefaultsRecord.
          * @deprecated Use skep.v1.DefaultsRecord.$Properties instead.
          */
@@ -23481,6 +23629,9 @@ export namespace skep {
 
             /** DefaultsRecord image. */
             image?: (skep.v1.ImageTraits.$Properties|null);
+
+            /** DefaultsRecord hostnames. */
+            hostnames?: (skep.v1.SavedHostnames.$Properties|null);
 
             /**
              * Creates a new DefaultsRecord instance using the specified properties.
@@ -23528,6 +23679,9 @@ export namespace skep {
 
                 /** DefaultsRecord image */
                 image?: (skep.v1.ImageTraits.$Properties|null);
+
+                /** DefaultsRecord hostnames */
+                hostnames?: (skep.v1.SavedHostnames.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -29955,6 +30109,9 @@ export namespace skep {
             /** FirstTask isComplete. */
             isComplete: boolean;
 
+            /** FirstTask hostname. */
+            hostname?: (string|null);
+
             /**
              * Creates a new FirstTask instance using the specified properties.
              * @param [properties] Properties to set
@@ -29998,6 +30155,9 @@ export namespace skep {
 
                 /** FirstTask isComplete */
                 isComplete?: (boolean|null);
+
+                /** FirstTask hostname */
+                hostname?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -1167,6 +1167,7 @@ export const skep = $root.skep = (() => {
             Service.prototype.excused = null;
             Service.prototype.slotAddresses = null;
             Service.prototype.failedDigests = null;
+            Service.prototype.hostnames = null;
 
             let $oneOfFields;
 
@@ -1243,6 +1244,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Confinement.encode(message.confinement, writer.uint32(402).fork(), _depth + 1).ldelim();
                 if (message.rollouts != null)
                     $root.skep.v1.Rollouts.encode(message.rollouts, writer.uint32(482).fork(), _depth + 1).ldelim();
+                if (message.hostnames != null)
+                    $root.skep.v1.KeptHostnames.encode(message.hostnames, writer.uint32(522).fork(), _depth + 1).ldelim();
                 if (message.stopWait != null)
                     $root.skep.v1.StopWait.encode(message.stopWait, writer.uint32(562).fork(), _depth + 1).ldelim();
                 if (message.excused != null)
@@ -1449,6 +1452,12 @@ export const skep = $root.skep = (() => {
                             message.failedDigests = $root.skep.v1.FailedDigests.decode(reader, reader.size(), $undefined, _depth + 1, message.failedDigests);
                             continue;
                         }
+                    case 65: {
+                            if (wireType !== 2)
+                                break;
+                            message.hostnames = $root.skep.v1.KeptHostnames.decode(reader, reader.size(), $undefined, _depth + 1, message.hostnames);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -1578,6 +1587,121 @@ export const skep = $root.skep = (() => {
             };
 
             return StopWait;
+        })();
+
+        v1.KeptHostnames = (function() {
+
+            const KeptHostnames = function (properties) {
+                this.kept = {};
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            KeptHostnames.prototype.kept = $util.emptyObject;
+
+            KeptHostnames.create = function(properties) {
+                return new KeptHostnames(properties);
+            };
+
+            KeptHostnames.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kept != null)
+                    for (let keys = $Object.keys(message.kept), i = 0; i < keys.length; ++i)
+                        writer.uint32(10).fork().uint32(10).string(keys[i]).uint32(18).string(message.kept[keys[i]]).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            KeptHostnames.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, key, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.KeptHostnames();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (message.kept === $util.emptyObject)
+                                message.kept = {};
+                            let end2 = reader.size() + reader.pos;
+                            if (end2 > reader.len)
+                                throw $RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = "";
+                            while (reader.pos < end2) {
+                                let tag2 = reader.tag();
+                                wireType = tag2 & 7;
+                                switch (tag2 >>>= 3) {
+                                case 1:
+                                    if (wireType !== 2)
+                                        break;
+                                    key = reader.stringVerify();
+                                    continue;
+                                case 2:
+                                    if (wireType !== 2)
+                                        break;
+                                    value = reader.stringVerify();
+                                    continue;
+                                }
+                                reader.skipType(wireType, _depth, tag2);
+                            }
+                            if (reader.pos !== end2)
+                                throw $RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.kept, key);
+                            message.kept[key] = value;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return KeptHostnames;
         })();
 
         v1.FailedDigests = (function() {
@@ -4103,6 +4227,7 @@ export const skep = $root.skep = (() => {
             Task.prototype.stopsForRestore = null;
             Task.prototype.listenedBefore = null;
             Task.prototype.hasDefaults = null;
+            Task.prototype.hostname = null;
 
             let $oneOfFields;
 
@@ -4133,6 +4258,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Task.prototype, "_hasDefaults", {
                 get: $util.oneOfGetter($oneOfFields = ["hasDefaults"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Task.prototype, "_hostname", {
+                get: $util.oneOfGetter($oneOfFields = ["hostname"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -4197,6 +4328,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ListeningPorts.encode(message.listenedBefore, writer.uint32(322).fork(), _depth + 1).ldelim();
                 if (message.hasDefaults != null)
                     writer.uint32(328).bool(message.hasDefaults);
+                if (message.hostname != null)
+                    writer.uint32(522).string(message.hostname);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4399,6 +4532,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.hasDefaults = reader.bool();
                             message._hasDefaults = "hasDefaults";
+                            continue;
+                        }
+                    case 65: {
+                            if (wireType !== 2)
+                                break;
+                            message.hostname = reader.stringVerify();
+                            message._hostname = "hostname";
                             continue;
                         }
                     }
@@ -28986,6 +29126,7 @@ export const skep = $root.skep = (() => {
             ContainerStatus.prototype.hasImageCheck = null;
             ContainerStatus.prototype.failsHealthCheck = null;
             ContainerStatus.prototype.listening = null;
+            ContainerStatus.prototype.hostname = null;
 
             let $oneOfFields;
 
@@ -29004,6 +29145,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(ContainerStatus.prototype, "_failsHealthCheck", {
                 get: $util.oneOfGetter($oneOfFields = ["failsHealthCheck"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ContainerStatus.prototype, "_hostname", {
+                get: $util.oneOfGetter($oneOfFields = ["hostname"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -29034,6 +29181,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(56).bool(message.failsHealthCheck);
                 if (message.listening != null)
                     $root.skep.v1.ListeningPorts.encode(message.listening, writer.uint32(66).fork(), _depth + 1).ldelim();
+                if (message.hostname != null)
+                    writer.uint32(522).string(message.hostname);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -29125,6 +29274,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.listening = $root.skep.v1.ListeningPorts.decode(reader, reader.size(), $undefined, _depth + 1, message.listening);
+                            continue;
+                        }
+                    case 65: {
+                            if (wireType !== 2)
+                                break;
+                            message.hostname = reader.stringVerify();
+                            message._hostname = "hostname";
                             continue;
                         }
                     }
@@ -36469,6 +36625,121 @@ export const skep = $root.skep = (() => {
             return ImageTraits;
         })();
 
+        v1.SavedHostnames = (function() {
+
+            const SavedHostnames = function (properties) {
+                this.kept = {};
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SavedHostnames.prototype.kept = $util.emptyObject;
+
+            SavedHostnames.create = function(properties) {
+                return new SavedHostnames(properties);
+            };
+
+            SavedHostnames.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kept != null)
+                    for (let keys = $Object.keys(message.kept), i = 0; i < keys.length; ++i)
+                        writer.uint32(10).fork().uint32(10).string(keys[i]).uint32(18).string(message.kept[keys[i]]).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SavedHostnames.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, key, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SavedHostnames();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (message.kept === $util.emptyObject)
+                                message.kept = {};
+                            let end2 = reader.size() + reader.pos;
+                            if (end2 > reader.len)
+                                throw $RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = "";
+                            while (reader.pos < end2) {
+                                let tag2 = reader.tag();
+                                wireType = tag2 & 7;
+                                switch (tag2 >>>= 3) {
+                                case 1:
+                                    if (wireType !== 2)
+                                        break;
+                                    key = reader.stringVerify();
+                                    continue;
+                                case 2:
+                                    if (wireType !== 2)
+                                        break;
+                                    value = reader.stringVerify();
+                                    continue;
+                                }
+                                reader.skipType(wireType, _depth, tag2);
+                            }
+                            if (reader.pos !== end2)
+                                throw $RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.kept, key);
+                            message.kept[key] = value;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SavedHostnames;
+        })();
+
         v1.DefaultsRecord = (function() {
 
             const DefaultsRecord = function (properties) {
@@ -36484,6 +36755,7 @@ export const skep = $root.skep = (() => {
             DefaultsRecord.prototype.mention = null;
             DefaultsRecord.prototype.isExposed = null;
             DefaultsRecord.prototype.image = null;
+            DefaultsRecord.prototype.hostnames = null;
 
             let $oneOfFields;
 
@@ -36527,6 +36799,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(32).bool(message.isExposed);
                 if (message.image != null)
                     $root.skep.v1.ImageTraits.encode(message.image, writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.hostnames != null)
+                    $root.skep.v1.SavedHostnames.encode(message.hostnames, writer.uint32(522).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -36593,6 +36867,12 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.image = $root.skep.v1.ImageTraits.decode(reader, reader.size(), $undefined, _depth + 1, message.image);
+                            continue;
+                        }
+                    case 65: {
+                            if (wireType !== 2)
+                                break;
+                            message.hostnames = $root.skep.v1.SavedHostnames.decode(reader, reader.size(), $undefined, _depth + 1, message.hostnames);
                             continue;
                         }
                     }
@@ -46187,6 +46467,15 @@ export const skep = $root.skep = (() => {
             FirstTask.prototype.slot = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
             FirstTask.prototype.nodeId = "";
             FirstTask.prototype.isComplete = false;
+            FirstTask.prototype.hostname = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(FirstTask.prototype, "_hostname", {
+                get: $util.oneOfGetter($oneOfFields = ["hostname"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             FirstTask.create = function(properties) {
                 return new FirstTask(properties);
@@ -46207,6 +46496,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(26).string(message.nodeId);
                 if (message.isComplete != null && message.isComplete !== false)
                     writer.uint32(32).bool(message.isComplete);
+                if (message.hostname != null)
+                    writer.uint32(522).string(message.hostname);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -46274,6 +46565,13 @@ export const skep = $root.skep = (() => {
                                 message.isComplete = value;
                             else
                                 delete message.isComplete;
+                            continue;
+                        }
+                    case 65: {
+                            if (wireType !== 2)
+                                break;
+                            message.hostname = reader.stringVerify();
+                            message._hostname = "hostname";
                             continue;
                         }
                     }

@@ -274,6 +274,7 @@ export const anyService = record<Service>(
     specChangedAtMs: count,
     replaces: record({ names: list(text) }),
     failedDigests: record({ digests: list(text) }),
+    hostnames: record({ kept: fc.constantFrom<Record<string, string>>({}, { '1': 'a' }) }),
     slotAddresses: record({ kept: list(record({ slot: text, networkId: text, addresses: list(text) })) }),
     decisions: record<Decisions>({
       count,
@@ -309,6 +310,7 @@ export const anyService = record<Service>(
   'specChangedAtMs',
   'replaces',
   'failedDigests',
+  'hostnames',
   'slotAddresses',
   'decisions',
   'runs',
@@ -340,6 +342,7 @@ export const anyTaskStatus = record<Task['status']>(
         data: record({ imageVolumes: list(text), directoryMounts: list(fc.nat(100)) }),
         hasImageCheck: fc.boolean(),
         failsHealthCheck: fc.boolean(),
+        hostname: text,
         listening: record({
           ports: list(fc.nat(65_535)),
           ipv4Only: list(fc.nat(65_535)),
@@ -348,6 +351,7 @@ export const anyTaskStatus = record<Task['status']>(
       },
       'listening',
       'failsHealthCheck',
+      'hostname',
       'hasImageCheck',
       'imageVolume',
       'data',
@@ -417,6 +421,7 @@ export const anyTask = record<Task>(
     inPlace: fc.boolean(),
     stopsForRestore: fc.boolean(),
     hasDefaults: fc.boolean(),
+    hostname: text,
     listenedBefore: record({
       ports: list(fc.nat(65_535)),
       ipv4Only: list(fc.nat(65_535)),
@@ -433,6 +438,7 @@ export const anyTask = record<Task>(
   'inPlace',
   'stopsForRestore',
   'listenedBefore',
+  'hostname',
   'rejection',
   'attempts',
 )

@@ -21,6 +21,7 @@ import { followApplied, printChanges } from '../apply.js'
 import type { StackFile } from '../load.js'
 import type { PreparedStack } from '../prepare.js'
 import { showsPlan, type ReviewOptions } from '../review.js'
+import { inheritHostnames } from './hostnames.js'
 import { planTakeover, withRestarts, type TakeoverPlan } from './plan.js'
 import { isOn, proxiesOf, type ReplacedProject } from './project.js'
 
@@ -72,6 +73,7 @@ export class Takeover {
     const timeout = options.timeout ?? (await this.findTimeoutMs()) * 1e6
     const report = new Report(context, 'stop')
     await this.pullImages(report)
+    const firstTasks = await inheritHostnames(api, project, plan.firstTasks)
     using session = new Session(
       context,
       await api.takeovers.open(name, {
@@ -85,7 +87,7 @@ export class Takeover {
       await stopContainers(context, project.containers, report, { project: { name, services: this.file.services } })
       report.release()
       for (const network of plan.networks) await session.ifOpen(() => this.replaceNetwork(network))
-      const applied = await session.ifOpen(() => api.plans.apply({ ...changes, FirstTasks: plan.firstTasks }))
+      const applied = await session.ifOpen(() => api.plans.apply({ ...changes, FirstTasks: firstTasks }))
       if (!options.brief) printChanges(context, applied)
       await followApplied(
         context,
