@@ -1,5 +1,7 @@
 import { closeSync } from 'node:fs'
+import type { Clock } from '#base/clock.js'
 import { errnoOf } from '#base/errors.js'
+import { systemClock } from '#sys/system-clock.js'
 import { whenReady } from './descriptor-wait.js'
 import { connectTo, noSignal, openUnixSocket, send } from './unix-socket.js'
 
@@ -20,6 +22,8 @@ export class UnixDatagrams {
   private fd: number | undefined
   private readonly unsent: Datagram[] = []
   private cancelWait: (() => void) | undefined
+
+  constructor(private readonly clock: Pick<Clock, 'setTimer'> = systemClock) {}
 
   /** Resolves when the system has accepted it, and waits while the reader is full. Rejects if nobody listens at the path. */
   send(path: string, data: Buffer): Promise<void> {
@@ -61,10 +65,10 @@ export class UnixDatagrams {
       if (errnoOf(thrown) !== 'EAGAIN') throw thrown
     }
     const cancel = whenReady(fd, 'writable', () => this.flush())
-    const timer = setTimeout(() => this.flush(), reconnectPeriodMs)
+    const timer = this.clock.setTimer(reconnectPeriodMs, () => this.flush())
     this.cancelWait = () => {
       cancel()
-      clearTimeout(timer)
+      timer.cancel()
     }
     return false
   }

@@ -2,9 +2,9 @@ import { strict as assert } from 'node:assert'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { UnixDatagrams } from '#engine/kernel/unix-datagram.js'
-import { eventually } from '#test/support/eventually.js'
+import { ManualClock } from '#test/support/clocks/manual-clock.js'
 import { PacketPeer } from '#test/support/packet-sockets.js'
 
 describe('the datagrams of syslog and journald', () => {
@@ -12,13 +12,22 @@ describe('the datagrams of syslog and journald', () => {
   let path: string
   let reader: PacketPeer
   let sender: UnixDatagrams
+  let clock: ManualClock
   let sent: number
+  /** Each attempt that finds the reader full sets a timer. */
+  let failedAttempts: number
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'skep-datagrams-'))
     path = join(folder, 'log')
     reader = PacketPeer.bind('datagram', path)
-    sender = new UnixDatagrams()
-    sent = 0
+    clock = new ManualClock()
+    sender = new UnixDatagrams({
+      setTimer(delayMs, onTime) {
+        failedAttempts++
+        return clock.setTimer(delayMs, onTime)
+      },
+    })
+    sent = failedAttempts = 0
   })
   afterEach(() => {
     sender.close()
@@ -51,13 +60,20 @@ describe('the datagrams of syslog and journald', () => {
     assert.deepEqual(reader.read().map(String), lines)
   })
 
-  it('wait without using the CPU', async () => {
+  it('try only once a second while the reader is full', async () => {
     flood().catch(() => undefined)
-    await sleep(50)
-    const before = process.cpuUsage()
-    await sleep(300)
-    const { user, system } = process.cpuUsage(before)
-    assert.ok(user + system < 100_000, `${user + system} µs`)
+    await nextTurn()
+    // All sockets share one wait, so each round of another sender could wake this one.
+    const otherPath = join(folder, 'other')
+    using otherReader = PacketPeer.bind('datagram', otherPath)
+    const other = new UnixDatagrams()
+    const sending = Promise.all(lines.map((line) => other.send(otherPath, Buffer.from(line))))
+    while (otherReader.read().length < lines.length) await nextTurn()
+    await sending
+    other.close()
+    assert.equal(failedAttempts, 1)
+    await clock.advance(3_000)
+    assert.equal(failedAttempts, 4)
   })
 
   it('fail when a full reader vanishes, and reach its successor', async () => {
@@ -76,7 +92,7 @@ describe('the datagrams of syslog and journald', () => {
     using stuck = reader
     const next = lines[sent]
     reader = PacketPeer.bind('datagram', path)
-    await eventually('a line arrives', () => reader.read().length > 0)
+    await clock.advance(1_000)
     assert.equal(String(reader.read()[0]), next)
     assert.equal(stuck.hasEnded, false)
   })
