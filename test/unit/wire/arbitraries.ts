@@ -437,6 +437,7 @@ export const anyTask = record<Task>(
   'volumes',
   'inPlace',
   'stopsForRestore',
+  'hasDefaults',
   'listenedBefore',
   'hostname',
   'rejection',
