@@ -395,8 +395,7 @@ export class Session {
       }
       this.sessionId = first.value.sessionId
       timer.cancel()
-      if (await isOutdatedManager(first.value.release, dispatcher, signal))
-        await this.waitForUpgrade(address, dispatcher, signal)
+      if (isOutdatedManager(first.value.release)) await this.waitForUpgrade(address, dispatcher, signal)
       await this.take(first.value)
       return { first: first.value, stream }
     } finally {

@@ -11,7 +11,6 @@ import { rootDigest } from '#pki/root-ca.js'
 import { keepVouchedFor } from '#pki/root-renewal.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import { caService, type CaMethods, type RootCaCertificateResponse } from '#wire/services/ca-service.js'
-import { dispatcherService } from '#wire/services/dispatcher-service.js'
 import { DateFaults } from '#wire/grpc/date-faults.js'
 import { joiningConnection, unverifiedConnection } from '#wire/grpc/grpc-client.js'
 import type { Client } from '#wire/service-table.js'
@@ -113,11 +112,10 @@ async function joinThrough(
   options: JoinOptions,
 ): Promise<IssuedIdentity> {
   const swarm = await inTurn(() => fetchRoot(manager, expected, options), options)
+  if (isOutdatedManager(swarm.release)) throw outdatedManagersError(manager)
+  options.onSwarm?.(swarm)
   const rootsPem = swarm.certificatePem
   using connection = joiningConnection(manager, rootsPem, options.clock, dateFaults)
-  if (await isOutdatedManager(swarm.release, clientOf(dispatcherService, connection), options.signal))
-    throw outdatedManagersError(manager)
-  options.onSwarm?.(swarm)
   const ca = clientOf(caService, connection)
   const issued = await requestCertificate(() => ca, rootsPem, options)
   return { ...issued, manager }

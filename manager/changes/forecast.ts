@@ -4,12 +4,9 @@ import { seededRng } from '#base/rng.js'
 import type { PlannedChange } from '#model/stacks/change-plan.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
-import type { Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { mayStart, UpdateOrder, type Service } from '#model/service.js'
 import { isSilentAbout, summarizeDefaults } from '#model/services/service-defaults.js'
-import { serviceSettings } from '#model/settings/service-settings.js'
 import type { Task } from '#model/task.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
@@ -20,7 +17,6 @@ import { ClusterWarnings } from '../orchestrator/cluster-warnings.js'
 import { volumeRisksOf, warnOfReplacedDirectories } from '../control/volume-warnings.js'
 import { warnOfRivals } from '../data/rules/rival-writers.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
-import { matchesPlacement } from '../orchestrator/rules/placement.js'
 import { groupBySlot, isGlobal, type Slot } from '../orchestrator/slots.js'
 import { rolloutProgress, unmetDependencies, type DependencyView } from '../orchestrator/start-order/conditions.js'
 import { findEarlierMigration } from '../orchestrator/start-order/earlier-migrations.js'
@@ -119,9 +115,8 @@ export class Forecast {
     if (old && change.hasVolumes && updateRisksData(this.after, old, tasks)) change.risksData = true
     if (!old && warnOfReplacedDirectories(this.after, service).length > 0) change.risksData = true
     if (tasks.afterCanary !== undefined) change.afterCanary = tasks.afterCanary
-    const hasOlderNodes = this.mayRunOnOlderNode(service)
-    const defaults = summarizeDefaults(service.spec, hasOlderNodes)
-    const isNews = !old || replaced.length > 0 || !deepEqual(defaults, summarizeDefaults(old.spec, hasOlderNodes))
+    const defaults = summarizeDefaults(service.spec)
+    const isNews = !old || replaced.length > 0 || !deepEqual(defaults, summarizeDefaults(old.spec))
     if (isNews && defaults.length > 0) change.defaults = defaults.join('; ')
     if (!lacksRoom || problem !== '') return change
     // Nobody has asked for this order, so it is no cause for a warning.
@@ -133,15 +128,6 @@ export class Forecast {
       }
     const warning = `${service.spec.name} will be updated stop-first instead of start-first. No node has room for a second task, because of a host port, a reservation or the limit of replicas per node`
     return { ...change, startFirst: false, warnings: [...change.warnings, warning] }
-  }
-
-  private mayRunOnOlderNode({ spec }: Service): boolean {
-    const isOlder = (node: Node): boolean =>
-      node.description !== undefined && !runsAtLeast(node, serviceSettings.ready.since)
-    return (
-      spec.defaults !== undefined &&
-      this.after.list('node').some((node) => isOlder(node) && matchesPlacement(spec.task.placement, node))
-    )
   }
 
   /** Whether some node accepts the slot's new task while the old one runs. */

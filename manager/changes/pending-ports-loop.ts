@@ -1,20 +1,18 @@
 import { StatusError } from '#base/errors.js'
 import type { ServiceId } from '#model/ids.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
-import { pendingPortsLabel, privatePortsLabel, privatePortsSince } from '#model/networks/private-port-label.js'
+import { pendingPortsLabel, privatePortsLabel } from '#model/networks/private-port-label.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service } from '#model/service.js'
 import { checkPortGrants } from '../specs/access/services.js'
 import { withPrivatePorts } from '../specs/private-ports.js'
 import { writeSpec } from '../specs/write-spec.js'
 import { batch } from '../store/batch.js'
-import { managersBefore } from '../store/releases.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 /**
- * Opens the private ports that have waited for the upgrade of the last manager. It also applies a label that an older leader
- * has stored without knowing it.
+ * Opens the private ports that a stored spec has only in a label, because they were asked for while a manager had 0.4.0.
  */
 class PendingPorts implements LoopHandler {
   readonly name = 'private ports'
@@ -35,7 +33,7 @@ class PendingPorts implements LoopHandler {
 
   async run(): Promise<void> {
     const { store } = this.deps
-    if (this.waiting.size === 0 || managersBefore(store.view(), privatePortsSince).length > 0) return
+    if (this.waiting.size === 0) return
     const ids = [...this.waiting]
     await batch(store, ids, (tx, id) => this.open(tx, id))
     for (const id of ids) this.waiting.delete(id)

@@ -1,6 +1,5 @@
 import { conflict, internal, invalid, messageOf, notFound, StatusError } from '#base/errors.js'
 import type { AlertChannel, AlertChannelKind, AlertChannelSpec, AlertOverview } from '#model/monitoring/alert.js'
-import { deploymentReportsFeature } from '#model/monitoring/deployment-report.js'
 import { swarmSubject } from '#model/monitoring/problem.js'
 import { checkChannelUrl, kindOfChannel, originOf } from '../monitoring/alerts/channel-url.js'
 import { isPending } from '../monitoring/alerts/lifecycle.js'
@@ -8,7 +7,6 @@ import { notify, recordOutcome, type OutgoingAlert } from '../monitoring/alerts/
 import { isInForce, setSilence } from '../monitoring/alerts/silences.js'
 import { listDueReports, releaseReport } from '../monitoring/alerts/report-queue.js'
 import { validateFileAnnotations } from '../specs/annotations-validate.js'
-import { useRelease } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
 import { checkStackPatterns } from '../users/user-changes.js'
 import type { ControlDeps } from './deps.js'
@@ -49,7 +47,6 @@ export class AlertControl {
         throw conflict(`alert channel ${name} already exists: choose another name, or run "skep alert rm ${name}"`)
       if (tx.count('alertChannel') >= channelsMax)
         throw conflict(`a swarm may have ${channelsMax} alert channels: remove one first`)
-      if (spec.deployments) useRelease(tx, deploymentReportsFeature.since, deploymentReportsFeature.name)
       tx.create('alertChannel', { ...spec, id: this.deps.ids.objectId() })
     })
   }

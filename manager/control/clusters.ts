@@ -5,7 +5,6 @@ import type { Actor } from '#model/access/actor.js'
 import type { Cluster, ClusterSpec } from '#model/cluster.js'
 import type { TokenRotation } from '#model/control.js'
 import { checkHttpConfig } from '#model/http/http-settings.js'
-import { pathMtuFeature } from '#model/networks/path-mtu.js'
 import { parseCertificate, splitPem } from '#pki/root-ca.js'
 import { isOneRoot } from '#pki/root-renewal.js'
 import { nextApiCa, checkApiPort } from './api-port.js'
@@ -14,7 +13,6 @@ import { checkProxyPorts } from './http-routes.js'
 import { nextRootCa, withoutSigningKey } from './root-rotation.js'
 import { checkCronjobSetting } from '../activities/schedules/cronjob-setting.js'
 import { validateWhole } from '../specs/annotations-validate.js'
-import { useRelease } from '../store/releases.js'
 import { madeFrom } from '../store/resolve.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -63,7 +61,6 @@ export class ClusterControl {
       }
       tx.actor = actor
       tx.update('cluster', madeFrom(changed, version))
-      if (dataPathMtu) useRelease(tx, pathMtuFeature.since, pathMtuFeature.name)
       checkApiPort(tx, cluster.spec, spec)
       checkCronjobSetting(tx, cluster.spec, spec)
       return must(tx.get('cluster', cluster.id), 'the cluster is there')

@@ -1,8 +1,5 @@
 import type { Control } from '#model/control.js'
-import { deploymentReportsFeature } from '#model/monitoring/deployment-report.js'
-import { pathMtuFeature } from '#model/networks/path-mtu.js'
 import type { ServiceSpec } from '#model/service.js'
-import { namedSubmodulesSince } from '#model/stacks/stack-source.js'
 import { featuresOf } from '../specs/features.js'
 import { checkManagersHave } from '../store/releases.js'
 import type { Store } from '../store/store.js'
@@ -17,19 +14,6 @@ export function withFeatureChecks(control: Control, store: Store): Control {
   }
   return {
     ...control,
-    async addAlertChannel(spec) {
-      const { since, name } = deploymentReportsFeature
-      if (spec.deployments) checkManagersHave(store.view(), since, name)
-      return control.addAlertChannel(spec)
-    },
-    async changeSource(change, ...rest) {
-      if (change.submodules?.some(Boolean)) checkManagersHave(store.view(), namedSubmodulesSince, '--submodule')
-      return control.changeSource(change, ...rest)
-    },
-    async updateCluster(version, spec, ...rest) {
-      if (spec.dataPathMtu) checkManagersHave(store.view(), pathMtuFeature.since, pathMtuFeature.name)
-      return control.updateCluster(version, spec, ...rest)
-    },
     async apply(request, ...rest) {
       for (const spec of request.services) if (!request.rolledBackServices?.includes(spec.name)) check(spec)
       return control.apply(request, ...rest)

@@ -2,13 +2,11 @@ import { invalid, notFound, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import { grantFlags, isLimit, parseGrant, type GrantChange, type StackGrants } from '#model/access/grant.js'
 import { isStackName, stackLabel } from '#model/stacks/stack.js'
-import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import { isRecordFor } from '../specs/access/owners.js'
 import { relaxLifetimes, restartLifetime } from '../stacks/lifetime.js'
 import { updateStackRow } from '../stacks/rules/stack-row.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
-import { useRelease } from '../store/releases.js'
 
 /** All of them fit into one message between managers. */
 const grantsMax = 5_000
@@ -37,7 +35,6 @@ export function changeGrants(tx: WriteTx, change: GrantChange, actor: Actor | un
     if (!byFlag.delete(flag))
       throw notFound(`${stack} has no grant ${flag}: write both as "skep stack grants" lists them`)
   for (const grant of added.map(parseGrant)) {
-    if (grant.kind === 'fork') useRelease(tx, stackBackupsSince, 'the grant --fork')
     if (isLimit(grant)) for (const [flag, { kind }] of byFlag) if (kind === grant.kind) byFlag.delete(flag)
     byFlag.set(grantFlags([grant]), grant)
   }

@@ -1,6 +1,5 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid, notFound } from '#base/errors.js'
-import { directoryMovesFeature, directoryMovesSince } from '#model/data/directory-move.js'
 import { volumeNamePattern } from '#model/data/local-volumes.js'
 import { cleanPath, isSystemPath } from '#model/data/task-data.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
@@ -12,7 +11,6 @@ import { findDirectoryProblem, listUserNames } from '../data/moves/directory-mov
 import { MovePlanner } from '../data/moves/plan.js'
 import { createMove, endMove } from '../data/moves/transitions.js'
 import { refreshPathsOn } from '../data/rules/path-survey.js'
-import { useRelease } from '../store/releases.js'
 import { resolve, resolveLiveNode } from '../store/resolve.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -61,7 +59,6 @@ export class VolumeMoveControl {
           `${volume} is a node. Give the directory's new volume another name, and then move that volume to ${volume}`,
         )
       const move = { directory, volume, node }
-      useRelease(tx, directoryMovesSince, directoryMovesFeature)
       const problem = findUnready([node]) ?? findDirectoryProblem(tx, move)
       if (problem !== undefined) throw conflict(`cannot turn ${directory} into a volume: ${problem}`)
       const [name, services] = [nodeName(node), listUserNames(tx, move)]

@@ -6,11 +6,9 @@ import { EndpointMode } from '#model/service.js'
 import { holdsClients } from '#model/services/readiness.js'
 import { sleepStateOf } from '#model/services/sleep.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import type { NetworkChange } from '#wire/services/dispatcher-service.js'
 import { httpRowSources } from './http-rows.js'
 import type { NetworkTable, TableChange } from './network-tables.js'
 import { httpNetwork } from '../http/rules/http-network.js'
-import { isInMaintenance } from '../stacks/rules/maintenance.js'
 import type { ReadTx, StoreEvent } from '../store/store.js'
 
 /**
@@ -20,8 +18,6 @@ import type { ReadTx, StoreEvent } from '../store/store.js'
 export class HttpTable {
   /** The ids of the services with routes. */
   private readonly routed = new Set<string>()
-  /** The ids of those among them that are behind a maintenance page. */
-  private readonly closed = new Set<string>()
   /** The table with these rows. */
   private table: NetworkTable | undefined
 
@@ -44,11 +40,7 @@ export class HttpTable {
   read(tx: ReadTx): void {
     this.table = undefined
     this.routed.clear()
-    this.closed.clear()
-    for (const { id } of tx.list('service')) {
-      this.checkRoutes(tx, id)
-      this.checkMaintenance(tx, id)
-    }
+    for (const { id } of tx.list('service')) this.checkRoutes(tx, id)
     this.switchTable(tx)
   }
 
@@ -56,8 +48,6 @@ export class HttpTable {
   observe(tx: ReadTx, event: StoreEvent): TableChange[] {
     if (event.table === 'service') this.checkRoutes(tx, event.object.id)
     const changes = event.table === 'service' || event.table === 'network' ? this.switchTable(tx) : []
-    if (event.table === 'service') changes.push(...this.checkMaintenance(tx, event.object.id))
-    if (event.table === 'stackGrants') for (const id of this.routed) changes.push(...this.checkMaintenance(tx, id))
     const { table } = this
     if (!table) return changes
     if (event.table === 'service') changes.push(...setService(table, tx, event.object.id))
@@ -65,25 +55,6 @@ export class HttpTable {
     for (const source of httpRowSources)
       for (const [key, value] of source.changed(tx, event)) changes.push(...setRow(table, key, value))
     return changes
-  }
-
-  /** The change for a node that knows no maintenance pages. Its proxy answers 503 for a service without a serving task. */
-  closeForOlderNode(change: NetworkChange): NetworkChange {
-    const { endpoint } = change
-    if (!endpoint || endpoint.networkId !== this.networkId || !this.closed.has(endpoint.serviceId)) return change
-    return { ...change, endpoint: { ...endpoint, serving: false } }
-  }
-
-  /** When a maintenance begins or ends, the service's tasks are sent again, for `closeForOlderNode`. */
-  private checkMaintenance(tx: ReadTx, serviceId: string): TableChange[] {
-    const service = this.routed.has(serviceId) ? tx.get('service', serviceId) : undefined
-    const isClosed = service !== undefined && isInMaintenance(tx, service)
-    if (isClosed === this.closed.has(serviceId)) return []
-    if (isClosed) this.closed.add(serviceId)
-    else this.closed.delete(serviceId)
-    return [...(this.table?.endpoints.values() ?? [])]
-      .filter((endpoint) => endpoint.serviceId === serviceId)
-      .map((endpoint) => ({ networkId: endpoint.networkId, change: { action: 'update', endpoint } }))
   }
 
   private checkRoutes(tx: ReadTx, serviceId: string): void {

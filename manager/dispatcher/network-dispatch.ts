@@ -1,8 +1,6 @@
 import { delay, type Clock, type Timer } from '#base/clock.js'
 import { defaults } from '#model/defaults.js'
 import type { NodeState } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
-import { maintenanceSince } from '#model/stacks/stack-maintenance.js'
 import type { NetworksMessage, NetworksRequest } from '#wire/services/dispatcher-service.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, Store, StoreEvent } from '../store/store.js'
@@ -110,10 +108,7 @@ export class NetworkDispatch {
     signal: AbortSignal,
   ): AsyncGenerator<NetworksMessage, void, undefined> {
     using wakeup = this.deps.sessions.stream(session, 'networks', signal)
-    // A session begins by storing the node's release.
-    const showsMaintenance = runsAtLeast(this.deps.store.view().get('node', session.nodeId) ?? {}, maintenanceSince)
-    const abilities = { neededPeersOnly, showsMaintenance }
-    const feed = new NetworkFeed(session.nodeId, this.tables, this.followers, ++this.streams, abilities)
+    const feed = new NetworkFeed(session.nodeId, this.tables, this.followers, ++this.streams, neededPeersOnly)
     this.feeds.get(session.nodeId)?.close()
     this.feeds.set(session.nodeId, feed)
     this.recordContact(session.nodeId)

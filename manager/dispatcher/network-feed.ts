@@ -88,7 +88,7 @@ export class NetworkFeed {
     private readonly tables: NetworkTables,
     private readonly followers: NetworkFollowers,
     stream: number,
-    private readonly abilities: { neededPeersOnly: boolean; showsMaintenance: boolean },
+    private readonly neededPeersOnly: boolean,
   ) {
     this.sequence = new AssignmentSequence(`${stream}.`)
   }
@@ -116,7 +116,7 @@ export class NetworkFeed {
     this.pending = []
     this.complete = true
     this.required = ++this.queued
-    if (!this.abilities.neededPeersOnly || this.tables.peers.size <= smallSwarmMax) this.showAllPeers()
+    if (!this.neededPeersOnly || this.tables.peers.size <= smallSwarmMax) this.showAllPeers()
     else for (const id of [this.nodeId, ...this.tables.somePeers(probedPeers)]) this.showPeer(id)
     for (const id of this.tables.ingressIds) this.show(id)
     const httpId = this.tables.http.networkOf(this.nodeId)
@@ -164,10 +164,7 @@ export class NetworkFeed {
     for (const networkId of this.unused) this.hide(networkId)
     this.unused.clear()
     this.unsent.clear()
-    const newest = newestOf(this.pending)
-    const changes = this.abilities.showsMaintenance
-      ? newest
-      : newest.map((change) => this.tables.http.closeForOlderNode(change))
+    const changes = newestOf(this.pending)
     this.pending = []
     this.pendingMax = pendingMin
     for (const { action, endpoint } of changes) if (action === 'update' && endpoint) this.showPeer(endpoint.nodeId)

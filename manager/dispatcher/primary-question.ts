@@ -4,8 +4,7 @@ import { probeRepeatedly } from '#base/repeated-probe.js'
 import type { ProbeHost } from '#model/hosts/unreachable-host.js'
 import type { Node } from '#model/node.js'
 import { ask, type AskDeps } from '#model/questions/question.js'
-import { questions, trafficCheckQuestionSince } from '#model/questions/questions.js'
-import { runsAtLeast } from '#model/release.js'
+import { questions } from '#model/questions/questions.js'
 import { portsOf } from './silent-hosts.js'
 
 export interface PrimaryQuestionDeps extends AskDeps {
@@ -21,10 +20,7 @@ const probesMax = 150
 /** A node's reports wait so long for the answer. */
 const quickAnswerMs = 100
 
-/**
- * Whether the task still passes its check, as its node says now. Undefined if the node gives no answer. An older node
- * cannot run the check on request, so its last report holds as long as it answers at all.
- */
+/** Whether the task still passes its check, as its node says now. Undefined if the node gives no answer. */
 export async function askWhetherPrimary(
   deps: PrimaryQuestionDeps,
   node: Node,
@@ -32,10 +28,7 @@ export async function askWhetherPrimary(
   signal: AbortSignal,
 ): Promise<boolean | undefined> {
   try {
-    if (runsAtLeast(node, trafficCheckQuestionSince))
-      return (await ask(deps, node.id, questions.trafficCheck, { taskId }, signal))?.passes ?? true
-    await ask(deps, node.id, questions.clock, undefined, signal)
-    return true
+    return (await ask(deps, node.id, questions.trafficCheck, { taskId }, signal))?.passes ?? true
   } catch (thrown) {
     return kindOf(thrown) === 'notFound' ? false : undefined
   }
@@ -43,7 +36,6 @@ export async function askWhetherPrimary(
 
 /** Whether the primary says at once that it no longer passes, as in a switchover. The loop of primaries waits longer. */
 export async function hasSteppedDown(deps: AskDeps, node: Node, taskId: string): Promise<boolean> {
-  if (!runsAtLeast(node, trafficCheckQuestionSince)) return false
   const late = new AbortController()
   const timer = deps.clock.setTimer(quickAnswerMs, () => late.abort())
   const passes = await askWhetherPrimary(deps, node, taskId, late.signal)

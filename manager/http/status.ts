@@ -26,7 +26,7 @@ import { mention } from '#model/access/mention.js'
 import { encodeMaintenance } from '#model/stacks/stack-maintenance.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { findEarlierIssuer } from './rules/chain-end.js'
-import { httpSettingsIn, olderNodesFault, trustedOnlyFault } from './rules/http-settings.js'
+import { httpSettingsIn, trustedOnlyFault } from './rules/http-settings.js'
 import { findChainGap, usersIn } from './rules/route-secrets.js'
 import { maintenanceOf } from '../stacks/rules/maintenance.js'
 import type { ReadTx } from '../store/store.js'
@@ -60,10 +60,7 @@ export function routeStatuses(tx: ReadTx, nowMs: number): Omit<HttpRouteStatus, 
     const maintenance = maintenanceOf(tx, service.spec.labels[stackLabel])
     const error = same
       ? `${same.cause}: ${same.remedy}`
-      : (usersFault(tx, route) ??
-        trustedOnlyFault(tx, route) ??
-        olderNodesFault(tx, httpRoutesOf(service.spec.labels)) ??
-        challengeFault(tx, route))
+      : (usersFault(tx, route) ?? trustedOnlyFault(tx, route) ?? challengeFault(tx, route))
     return {
       Name: route.name,
       Path: route.path,

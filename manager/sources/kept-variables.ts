@@ -1,13 +1,10 @@
 /* Nobody can read a stored variable back, so a stack keeps them when it stops following, until it follows again or is removed. */
-import { defaultsSince } from '#model/stacks/stack-defaults.js'
-import { managersBefore, useRelease } from '../store/releases.js'
 import type { WriteTx } from '../store/store.js'
 
-/** Keeps nothing for a stack that was never deployed, or while an older manager would lose the variables. */
+/** Keeps nothing for a stack that was never deployed. */
 export function keepVariables(tx: WriteTx, name: string, variables: Record<string, string>): void {
   const stack = tx.get('stack', name)
-  if (!stack || Object.keys(variables).length === 0 || managersBefore(tx, defaultsSince).length > 0) return
-  useRelease(tx, defaultsSince, 'the kept variables of a stack')
+  if (!stack || Object.keys(variables).length === 0) return
   tx.update('stack', { ...stack, unfollowed: { variables } })
 }
 

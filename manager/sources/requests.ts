@@ -6,11 +6,10 @@ import { deepEqual } from '#model/schema/equality.js'
 import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
 import type { SourceChange, SourceDetails, SyncRequest } from '#model/stacks/source-requests.js'
 import { checkStackName } from '#model/stacks/stack.js'
-import { defaultsSince } from '#model/stacks/stack-defaults.js'
 import { withoutOutput } from '#model/monitoring/failure.js'
 import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
-import { namedSubmodulesSince, type StackSource } from '#model/stacks/stack-source.js'
+import type { StackSource } from '#model/stacks/stack-source.js'
 import { cancelBuild } from './builds.js'
 import { keepVariables, takeKeptVariables } from './kept-variables.js'
 import { changeSettings } from './settings.js'
@@ -22,7 +21,6 @@ import { explainHold, holdOf } from '../stacks/rules/hold.js'
 import { isProtected } from '../stacks/rules/protection.js'
 import { listFailedDigests, sourceOf } from '../stacks/rules/source.js'
 import { summarizeSource } from '../stacks/rules/source-summary.js'
-import { managersBefore, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 /** Each costs the leader a few processes a minute. */
@@ -41,7 +39,6 @@ export function changeSource(tx: WriteTx, change: SourceChange, actor: Actor): S
   if (!deepEqual(old?.settings, settings)) checkNotHeld(tx, stack, actor)
   if (change.removedVariables.length > 0 && isProtected(tx, stack))
     throw protectedError(stack, 'its stored variables cannot be deleted')
-  if (change.submodules?.some(Boolean)) useRelease(tx, namedSubmodulesSince, '--submodule')
   const { host } = parseRepositoryAddress(settings.repository.url)
   // As for a build, or a deployer could make a manager connect to any address.
   if (settings.repository.url !== old?.settings.repository.url && deployerRights(tx, actor))
@@ -52,8 +49,7 @@ export function changeSource(tx: WriteTx, change: SourceChange, actor: Actor): S
     if (tx.count('stackSource') >= sourcesMax)
       throw conflict(`${sourcesMax} stacks may follow a repository: end that for one with "skep stack unfollow"`)
     tx.create('stackSource', { id: stack, settings, request: 1, answered: 0, error: '', failedDigests: [] })
-    // Older managers can follow too, so they are no reason to refuse.
-    if (managersBefore(tx, defaultsSince).length === 0) turnOnDefaults(tx, stack)
+    turnOnDefaults(tx, stack)
   } else {
     const { head: _, ...unread } = old
     const next = deepEqual(old.settings, settings) ? old : { ...unread, settings, error: '' }

@@ -22,14 +22,13 @@ import { withoutExternalVolumeLabels } from './external-volumes.js'
 import { checkFeatures, checkTiedNodes } from './features.js'
 import { followWarnings } from './followed-images.js'
 import { hostnameWarnings } from './hostnames.js'
-import { checkNodesKnowRoutes, routeFormChecks, routeSecretChecks, routeWarnings } from './http-routes.js'
+import { routeFormChecks, routeSecretChecks, routeWarnings } from './http-routes.js'
 import { networkChecks, withNetworkIds } from './networks.js'
 import { olderSecretWarnings } from './older-secrets.js'
 import {
   checkPendingPorts,
   lostRestrictions,
   portChangeWarnings,
-  toStorable,
   withoutPortLabels,
   withPrivatePorts,
 } from './private-ports.js'
@@ -62,12 +61,7 @@ const formChecks: readonly FormCheck[] = [
 ]
 
 /** In a rollback these checks only warn, because a rollback is how users get out of a bad update. */
-const mendableChecks: readonly Check[] = [
-  ...routeSecretChecks,
-  checkNodesKnowRoutes,
-  checkBackupSecrets,
-  checkStartOrder,
-]
+const mendableChecks: readonly Check[] = [...routeSecretChecks, checkBackupSecrets, checkStartOrder]
 
 /** For an external volume of a stack file these checks only warn, because files with any labels there have to deploy. */
 const volumeLabelChecks: readonly Check[] = [settingFaults, checkBackupLabels, checkCopyLabels, checkBackupSecrets]
@@ -156,9 +150,8 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
       if (faults.size < namedFaultsMax) faults.add(`service ${spec.name} ${what}: ${fault.message}`)
     }
   }
-  const written = toStorable(tx, spec)
   // A deployment sends all services of its file. Those that it leaves as they are have no news.
-  const isUnchanged = old !== undefined && isSameRevision(old, written)
+  const isUnchanged = old !== undefined && isSameRevision(old, spec)
   if (isUnchanged) kept.clear()
   // A mark of a helper job gets its warning, although it is dropped.
   const asChecked = { ...spec, labels: { ...asked.labels, ...spec.labels } }
@@ -171,12 +164,12 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
     ...ofSecrets,
   ]
   return {
-    spec: written,
+    spec,
     losses,
     warnings: [
       ...losses,
       ...(before ? portChangeWarnings(before, given, spec) : []),
-      ...closedPortWarnings(tx, written),
+      ...closedPortWarnings(tx, spec),
       ...(isUnchanged ? [] : withheld),
       ...(isFromFile ? doubled : []),
       ...lastingWarnings(tx, asChecked, rights, rest.alongside).filter((warning) => !said.includes(warning)),

@@ -1,6 +1,5 @@
 import { conflict } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
-import { isPrivate, privatePortsSince } from '#model/networks/private-port-label.js'
 import { nodeName, NodeState } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import type { ServiceSpec } from '#model/service.js'
@@ -41,5 +40,4 @@ export const checkTiedNodes: Check = once((spec, { tx, present, isRollback }: Ch
 export function useServiceFeatures(tx: WriteTx, spec: ServiceSpec): void {
   for (const { name, since } of featuresOf(spec))
     if (managersBefore(tx, since).length === 0) useRelease(tx, since, name)
-  if (spec.endpoint?.ports.some(isPrivate)) useRelease(tx, privatePortsSince, 'a private port')
 }

@@ -1,5 +1,5 @@
 import { rfc3339 } from '#base/clock.js'
-import { conflict, invalid, messageOf } from '#base/errors.js'
+import { invalid, messageOf } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import { dnsPortRemedy, publishesDnsPort } from '#model/http/dns-challenge.js'
 import { httpLabel, httpRoutesOf, namesOf, routeAddress, type HttpRoute } from '#model/http/http-route.js'
@@ -8,7 +8,7 @@ import type { ServiceSpec } from '#model/service.js'
 import { checkCoversName } from '#pki/own-certificate.js'
 import { backdateMs } from '#pki/root-ca.js'
 import { forEach, once, type Check, type FormCheck } from './check.js'
-import { olderNodesFault, trustedOnlyFault } from '../http/rules/http-settings.js'
+import { trustedOnlyFault } from '../http/rules/http-settings.js'
 import { certificateIn, findChainGap, usersIn } from '../http/rules/route-secrets.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -32,12 +32,6 @@ export const routeSecretChecks: readonly Check[] = [
     if (secret) checkValidNow(secret.spec, nowMs)
   }),
 ]
-
-/** Every node serves every route, so one older node would answer 404 to its share of the CDN's requests. */
-export const checkNodesKnowRoutes: Check = once((spec, { tx }) => {
-  const fault = olderNodesFault(tx, routesOf(spec))
-  if (fault !== undefined) throw conflict(fault)
-})
 
 /** What the spec puts at risk of the routes and their certificates. */
 export function routeWarnings(tx: ReadTx, spec: ServiceSpec): string[] {

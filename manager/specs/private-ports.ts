@@ -1,5 +1,5 @@
 import { listSome } from '#base/list-some.js'
-import { toPendingForm, withoutStandIns, withProxyLabels } from '#model/networks/pending-ports.js'
+import { withoutStandIns, withProxyLabels } from '#model/networks/pending-ports.js'
 import { boundAddressOf, splitByWidth } from '#model/networks/port-access.js'
 import {
   formatPrivatePorts,
@@ -9,19 +9,15 @@ import {
   pendingPortsLabel,
   portsInLabel,
   privatePortsLabel,
-  privatePortsSince,
   type PrivatePort,
 } from '#model/networks/private-port-label.js'
 import { EndpointMode, type PortConfig, type ServiceSpec } from '#model/service.js'
 import { once, type FormCheck } from './check.js'
 import { namePorts } from './rules/closed-ports.js'
-import { managersBefore } from '../store/releases.js'
-import type { ReadTx } from '../store/store.js'
 
 /*
- * A stored spec has its private ports in one of two forms. Usually they are among its ports, each with its `access`, and
- * `privatePortsLabel` lists them. While a manager of an older release could become the leader, they are in
- * the form of `toPendingForm`.
+ * A stored spec has its private ports among its ports, each with its `access`, and `privatePortsLabel` lists them. Clients
+ * send them in the form of `toPendingForm`, which is also how they were stored while a manager had 0.4.0.
  */
 
 const portsOf = (spec: ServiceSpec | undefined): PortConfig[] => spec?.endpoint?.ports ?? []
@@ -76,14 +72,6 @@ const keyOf = (port: PortConfig): string => `${port.publishedPort}:${targetOf(po
 function withPorts(spec: ServiceSpec, ports: PortConfig[], labels: ServiceSpec['labels']): ServiceSpec {
   if (!spec.endpoint && ports.length === 0) return { ...spec, labels }
   return { ...spec, labels, endpoint: { mode: spec.endpoint?.mode ?? EndpointMode.vip, ports } }
-}
-
-/** The spec in the form that all managers may store. */
-export function toStorable(tx: ReadTx, spec: ServiceSpec): ServiceSpec {
-  if (!portsOf(spec).some(isPrivate) || managersBefore(tx, privatePortsSince).length === 0) return spec
-  const { [privatePortsLabel]: _, ...given } = spec.labels
-  const { open, labels } = toPendingForm(portsOf(spec), given)
-  return withPorts(spec, open.toSorted(byPublished), labels)
 }
 
 /** A job that skep derives from a service has none of its ports. */

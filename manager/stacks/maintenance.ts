@@ -4,7 +4,6 @@ import { httpRoutesOf } from '#model/http/http-route.js'
 import {
   checkMaintenanceRules,
   checkPageSize,
-  maintenanceSince,
   type MaintenanceChange,
   type MaintenanceState,
 } from '#model/stacks/stack-maintenance.js'
@@ -13,7 +12,6 @@ import { membersOf } from './rules/members.js'
 import { updateStackRow } from './rules/stack-row.js'
 import { checkMayDeploy } from '../specs/access/refusal.js'
 import type { Origin } from '../specs/write-spec.js'
-import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 /** Every node keeps all pages in memory. */
@@ -34,7 +32,6 @@ export function setMaintenance(tx: WriteTx, change: MaintenanceChange, { actor, 
   if (adds || !(old?.maintenance ?? old?.page)) checkHasRoutes(tx, stack)
   if (page) checkPageSize(page.length)
   if (page && !old?.page) checkRoomForPage(tx)
-  if (adds) useRelease(tx, maintenanceSince, 'a maintenance page')
   tx.actor = actor
   updateStackRow(tx, stack, { maintenance: rules && { actor, sinceMs: nowMs, ...old?.maintenance, ...rules }, page })
   const row = maintenanceRowOf(tx, stack)

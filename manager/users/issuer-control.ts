@@ -1,9 +1,8 @@
 import { conflict, invalid, messageOf, notFound } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
-import { checkRuleClaims, formatClaim, reliesOnNestedClaim } from '#model/access/claims.js'
-import { isOfJob, issuerUpdatesSince, type Issuer, type IssuerSpec, type RuleSpec } from '#model/access/issuer.js'
+import { checkRuleClaims, formatClaim } from '#model/access/claims.js'
+import { isOfJob, type Issuer, type IssuerSpec, type RuleSpec } from '#model/access/issuer.js'
 import { hasExpired } from '#model/access/user.js'
-import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { checkIssuerSpec } from './rules/issuer-spec.js'
 import { checkRights } from './user-changes.js'
@@ -79,7 +78,6 @@ export class IssuerControl {
     return writeAsAdmin(this.deps, actor, (tx) => {
       const issuer = findIssuer(tx, name)
       checkRule(tx, issuer, rule)
-      if (reliesOnNestedClaim(issuer.url, rule.claims)) useRelease(tx, issuerUpdatesSince, 'a nested claim')
       const id = this.deps.ids.objectId().slice(0, 12)
       tx.update('issuer', { ...issuer, rules: [...issuer.rules, { ...rule, id }] })
       return id

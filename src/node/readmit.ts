@@ -1,7 +1,7 @@
 import { lockoutText } from '#agent/identity/lockout.js'
 import type { ReadmitOptions } from '#api/swarm/backend.js'
 import { delay, type Clock } from '#base/clock.js'
-import { kindOf, StatusError, unavailable } from '#base/errors.js'
+import { unavailable } from '#base/errors.js'
 import type { Manager } from '#manager/manager.js'
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadmitResult } from '#model/hosts/readmission.js'
@@ -32,21 +32,13 @@ export async function readmitNodes(
   const result: ReadmitResult = { Readmitted: [], NotNeeded: [] }
   for (const node of nodes.filter(({ id }) => covers(id))) {
     const isLate = isPastGrace(node, spec, clock.nowMs())
-    if (isLate) await control.readmitNode(node.id, actor).catch(explainOldLeader)
+    if (isLate) await control.readmitNode(node.id, actor)
     // A manager that has just returned may have renewed its certificate already.
     const hasReturned = !hadLeader && isPastGrace(view.get('node', node.id) ?? node, spec, clock.nowMs())
     if (isLate || hasReturned) result.Readmitted.push(nodeName(node))
     else if (namedIds) result.NotNeeded.push(nodeName(node))
   }
   return { Readmitted: result.Readmitted.sort(), NotNeeded: result.NotNeeded.sort() }
-}
-
-function explainOldLeader(thrown: unknown): never {
-  if (kindOf(thrown) !== 'unsupported') throw thrown
-  throw new StatusError(
-    'unsupported',
-    'the leader runs a release that cannot readmit nodes: upgrade the managers first',
-  )
 }
 
 /** This manager returns first. If the others elected a leader before that, it could not tell the leader of the consent. */

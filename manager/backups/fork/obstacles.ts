@@ -1,7 +1,6 @@
 import { conflict, invalid, notFound } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import type { Actor } from '#model/access/actor.js'
-import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { ForkRequest } from '#model/stacks/stack-fork.js'
@@ -15,7 +14,6 @@ import { hasServicesOrNetworks } from '../../stacks/rules/existence.js'
 import { membersOf } from '../../stacks/rules/members.js'
 import { listAncestors } from '../../stacks/rules/seal.js'
 import { sourceOf } from '../../stacks/rules/source.js'
-import { checkManagersHave } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
 import type { PlannedRestore } from '../restore/plan.js'
 import { objectNameLengthMax } from '../rules/copy/names.js'
@@ -29,7 +27,6 @@ const ancestorsMax = 5
 export function checkForkable(tx: ReadTx, { stack, original }: ForkRequest, actor: Actor): void {
   for (const name of [original, stack]) checkStackName(name)
   checkMayFork(tx, actor, original, stack)
-  checkManagersHave(tx, stackBackupsSince, 'the fork of a stack')
   checkOriginal(tx, original)
   // A deployment would not find a service whose name was shortened, nor the volumes that are named after it.
   const names = membersOf(tx, original, 'service').map(({ spec }) => `${stack}_${shortName(original, spec.name)}`)

@@ -1,10 +1,8 @@
 import { conflict, StatusError, unavailable } from '#base/errors.js'
-import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import { nameSource, type RestoreOrder, type RestorePart, type ServiceSlot } from '#model/backups/stack-restore.js'
 import { localVolumesOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { keepsData, writtenDataOf } from '#model/data/task-data.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { GroupPlacer } from '../../data/moves/group-placer.js'
 import type { VolumeGroup } from '../../data/moves/groups.js'
@@ -17,7 +15,6 @@ import { listClaimedParts } from '../rules/restore-gates.js'
 import { placeNameOf, type DataGroup } from './contents.js'
 import { findHome, listOtherUsers, overlap } from './homes.js'
 
-const outdated: Refusal = (nodes) => `skep older than ${stackBackupsSince} on ${nodeCount(nodes)}`
 const taken: Refusal = (nodes) => `other data of that name on ${nodeCount(nodes)}`
 const unclean: Refusal = (nodes) => `an earlier copy is still being cleaned up on ${nodeCount(nodes)}`
 
@@ -137,7 +134,6 @@ export class DataPlacer {
   /** Other users of the data at its home share it on purpose, and `checkOtherUsers` deals with them. */
   private exclude({ names }: Unit, node: Node, isHome: boolean): Refusal | undefined {
     const { before, order } = this
-    if (!runsAtLeast(node, stackBackupsSince)) return outdated
     const claimed = [
       ...[...this.nodes].flatMap(([{ targets }, { id }]) => (id === node.id ? targets.map(placeNameOf) : [])),
       ...listClaimedParts(before).flatMap((one) =>

@@ -6,7 +6,6 @@ import type { CatalogListing, OpenCatalog } from '#model/backups/backup-catalog.
 import { chooseStackBackup } from '#model/backups/backup-choice.js'
 import { leftOutReasons } from '#model/backups/left-out.js'
 import type { RestoreControl, RestorePlan, RestoreRequest } from '#model/backups/restore-requests.js'
-import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import { isPreparing, nameSource, type RestorePart, type StackRestore } from '#model/backups/stack-restore.js'
 import { describeAuthor } from '#model/backups/twin-swarms.js'
 import type { ServiceId } from '#model/ids.js'
@@ -16,9 +15,8 @@ import type { ChangeDeps } from '../../control/deps.js'
 import { findOutsideWriters } from '../../control/outside-writers.js'
 import { checkMayDeploy } from '../../specs/access/refusal.js'
 import { membersOf } from '../../stacks/rules/members.js'
-import { checkManagersHave } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-import { cancelRestore, findRunningRestore, replaceRestore, restoreFeature } from '../rules/restores.js'
+import { cancelRestore, findRunningRestore, replaceRestore } from '../rules/restores.js'
 import { withSnapshotProgress } from './from-snapshot.js'
 import { findHome, isPath } from './homes.js'
 import { checkMayRestore, checkRights, checkStandaloneUsers, choosePlace } from './obstacles.js'
@@ -82,7 +80,6 @@ async function describePlan(deps: Deps, { at, ...request }: RestoreRequest, acto
   const { store, clock, openCatalog } = deps
   const asked = { ...request, actor, isDrill: false }
   checkRights(store.view(), asked)
-  checkManagersHave(store.view(), stackBackupsSince, restoreFeature)
   if (!openCatalog) throw new StatusError('unsupported', 'the leader cannot read backups')
   using limit = new TimeLimit(clock, planTimeoutMs, () => unavailable('the repository does not answer'))
   const catalog = openCatalog(choosePlace(store.view(), request), limit.signal)

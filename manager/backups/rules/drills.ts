@@ -2,12 +2,10 @@ import { must } from '#base/assert.js'
 import { conflict, notFound } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { BackupDrill, DrillRun } from '#model/backups/backup-drill.js'
-import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import { checkStackName, stackLabel } from '#model/stacks/stack.js'
 import { drillCopyNameOf } from '#model/stacks/stack-seal.js'
 import { memberKinds } from '../../stacks/rules/members.js'
 import { sealStack } from '../../stacks/rules/seal.js'
-import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { findBackupPlace } from './place.js'
 import { backupPolicyOf, listSavedServices } from './policy.js'
@@ -18,7 +16,6 @@ export function requestDrill(tx: WriteTx, stack: string, ids: IdSource, nowMs: n
   checkHasBackup(tx, stack)
   const old = tx.get('backupDrill', stack)
   if (old?.run) return old
-  useRelease(tx, stackBackupsSince, 'the test of a backup')
   let copy = drillCopyNameOf(ids.objectId())
   while (isNameTaken(tx, copy)) copy = drillCopyNameOf(ids.objectId())
   // From now on, the seal keeps users from deploying under that name.

@@ -1,15 +1,11 @@
 import { must } from '#base/assert.js'
 import { conflict } from '#base/errors.js'
 import { placeSecretName, type BackupPlace } from '#model/backups/backup-place.js'
-import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import type { LastBackup } from '#model/data/backup-record.js'
 import { applySettings } from '#model/data/backup-schedule.js'
 import type { SecretId } from '#model/ids.js'
 import { listRecordedBackups, withBackup } from '../../data/rules/recorded-backups.js'
-import { checkManagersHave, useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-
-const feature = 'a place for backups'
 
 /** Undefined until `skep backup setup` has run. */
 export function findBackupPlace(tx: ReadTx): BackupPlace | undefined {
@@ -28,7 +24,6 @@ export function findBackupPlace(tx: ReadTx): BackupPlace | undefined {
 
 /** Throws unless the swarm can take a place, or another one. */
 export function checkMaySetUp(tx: ReadTx): void {
-  checkManagersHave(tx, stackBackupsSince, feature)
   if (!findBackupPlace(tx) && tx.byName('secret', placeSecretName))
     throw conflict(
       `the backups need the name of the secret ${placeSecretName}: replace it with a secret of another name`,
@@ -42,7 +37,6 @@ export function writeBackupPlace(
   given: { nowMs: number; secretId: string; repositoryId?: string },
 ): void {
   checkMaySetUp(tx)
-  useRelease(tx, stackBackupsSince, feature)
   const cluster = must(tx.list('cluster')[0], 'a swarm has a cluster object')
   const old = cluster.backups
   const { nowMs, secretId, repositoryId = old?.repositoryId } = given

@@ -6,7 +6,7 @@
 import { groupBy } from '#base/group.js'
 import type { Actor } from '#model/access/actor.js'
 import { coversStack } from '#model/access/user.js'
-import { stackBackupsSince, type StackDescription } from '#model/backups/stack-backup.js'
+import type { StackDescription } from '#model/backups/stack-backup.js'
 import type { StackRemoval, StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { boundPathOfMount } from '#model/data/bound-paths.js'
 import { isThrowawayName } from '#model/stacks/stack-seal.js'
@@ -18,7 +18,6 @@ import { describeForSnapshot } from './snapshot-contents.js'
 import { dropSnapshot, explainTooLarge, listSnapshots, startSnapshot } from './snapshots.js'
 import { listChosenData } from './stack-data.js'
 import { listFailedDigests, sourceOf } from '../../stacks/rules/source.js'
-import { managersBefore, useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
 /**
@@ -52,7 +51,6 @@ export function recordRemovalStep(tx: WriteTx, stack: string, { actor, nowMs }: 
     description,
     ...(removal && { removal: withPresentSettings(tx.base, stack, removal) }),
   }
-  useRelease(tx, stackBackupsSince, 'the undo of a removal')
   startSnapshot(tx, { ...row, ...contents, stack, actor, cause: 'removal', beforeRevision: 0 }, nowMs)
 }
 
@@ -69,7 +67,7 @@ function withPresentSettings(tx: ReadTx, stack: string, { settings: _, ...remova
 
 function mayKeep(tx: ReadTx, stack: string): boolean {
   if (!isStackName(stack) || isThrowawayName(stack)) return false
-  return managersBefore(tx, stackBackupsSince).length === 0 && listSavedServices(tx, stack).length > 0
+  return listSavedServices(tx, stack).length > 0
 }
 
 /** At the limit, drops the oldest removal of the user who has the most, so that previews do not push out production. */

@@ -1,5 +1,4 @@
 import { conflict } from '#base/errors.js'
-import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import {
   hasRestoreEnded,
   isPreparing,
@@ -8,10 +7,7 @@ import {
   type RestoreOutcome,
   type StackRestore,
 } from '#model/backups/stack-restore.js'
-import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-
-export const restoreFeature = 'the restore of a stack'
 
 export function findRunningRestore(tx: ReadTx, stack: string | undefined): StackRestore | undefined {
   const restore = stack === undefined ? undefined : tx.get('stackRestore', stack)
@@ -33,7 +29,6 @@ export function isRestoringData(tx: ReadTx, stack: string): boolean {
 /** Records a restore, which the leader then plans and carries out. Throws `conflict` if the stack has one under way. */
 export function startRestore(tx: WriteTx, order: RestoreOrder, restoreId: string, nowMs: number): void {
   if (findRunningRestore(tx, order.stack)) throw conflict(`stack ${order.stack} is being restored already`)
-  useRelease(tx, stackBackupsSince, restoreFeature)
   const old = tx.get('stackRestore', order.stack)
   const restore: Omit<StackRestore, 'meta'> = {
     ...order,

@@ -1,10 +1,9 @@
 import { TimeLimit } from '#base/clock.js'
 import { kindOf, messageOf, unavailable } from '#base/errors.js'
 import type { KeepSelection } from '#model/backups/backup-jobs.js'
-import { stackBackupsSince, type LeftOut } from '#model/backups/stack-backup.js'
+import type { LeftOut } from '#model/backups/stack-backup.js'
 import { NodeState } from '#model/node.js'
 import type { AskDeps } from '#model/questions/question.js'
-import { runsAtLeast } from '#model/release.js'
 import { runBackupJob } from './node-jobs.js'
 import { awaitsRecovery } from './recovery.js'
 import { hasMixedData } from './restore-gates.js'
@@ -74,8 +73,7 @@ export function listKnownObstacles(
   const ofNodes = listSnapshotNodes(contents).map(({ nodeId, nodeName }) => {
     const node = tx.get('node', nodeId)
     if (!node) return `node ${nodeName} was removed`
-    if (node.status.state === NodeState.down) return `node ${nodeName} is down`
-    return runsAtLeast(node, stackBackupsSince) ? undefined : `node ${nodeName} needs skep ${stackBackupsSince}`
+    return node.status.state === NodeState.down ? `node ${nodeName} is down` : undefined
   })
   const ofMounts = included.map(({ obstacle }) => obstacle)
   return [explainTooLarge(contents.description), ...ofNodes, ...ofMounts].filter((text) => text !== undefined)

@@ -1,13 +1,10 @@
 import { must } from '#base/assert.js'
 import { conflict } from '#base/errors.js'
-import { stackBackupsSince, type StackDescription } from '#model/backups/stack-backup.js'
+import type { StackDescription } from '#model/backups/stack-backup.js'
 import { removalKeptForMs, snapshotKeptForMs, type StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { describeForSnapshot } from './snapshot-contents.js'
 import { failWaiters } from './snapshot-waiters.js'
-import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-
-export const snapshotFeature = 'the snapshot of a stack'
 
 /** Each change of a snapshot writes its whole row, which has to fit into an ordinary entry of the log. */
 const descriptionBytesMax = 1024 * 1024
@@ -41,7 +38,6 @@ export function startSnapshot(tx: WriteTx, order: SnapshotOrder, nowMs: number):
     : describeForSnapshot(tx.base, order.stack)
   const tooLarge = explainTooLarge(description)
   if (tooLarge) throw conflict(`cannot take a snapshot of stack ${order.stack}: ${tooLarge}`)
-  useRelease(tx, stackBackupsSince, snapshotFeature)
   tx.create('stackSnapshot', {
     state: 'taking',
     error: '',

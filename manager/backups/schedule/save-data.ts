@@ -4,7 +4,7 @@ import type { ResultOf } from '#model/backups/backup-jobs.js'
 import { belongsToHost, leftOutReasons } from '#model/backups/left-out.js'
 import { placeSecretName } from '#model/backups/backup-place.js'
 import { wholeSwarm, type SkippedSource } from '#model/backups/stack-backup-record.js'
-import { stackBackupsSince, type SavedGroup, type SavedSource } from '#model/backups/stack-backup.js'
+import type { SavedGroup, SavedSource } from '#model/backups/stack-backup.js'
 import { nextTimeMs } from '#model/data/backup-schedule.js'
 import { partWithin } from '#model/data/directory-move.js'
 import type { BackupProgress, VolumeBackup } from '#model/data/volume-backup.js'
@@ -12,7 +12,6 @@ import { volumeLocationId } from '#model/data/volume-location.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { stampField } from '#model/data/volume-stamp.js'
 import { NodeState } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import { cleanPath } from '#model/data/task-data.js'
 import { findOwnerToCheck, findRole, groupData, listOptedOut, listUsers, type Group } from '../rules/groups.js'
 import { runOnNode, stepOf, type Run } from './run.js'
@@ -141,7 +140,6 @@ function checkSavable(tx: ReadTx, { nodeId, mounts }: Group): void {
   const node = tx.get('node', nodeId)
   if (!node) throw unavailable('the node was removed. Restore the data on another one')
   if (node.status.state === NodeState.down) throw unavailable('the node is down')
-  if (!runsAtLeast(node, stackBackupsSince)) throw unavailable(`the node needs skep ${stackBackupsSince}. Upgrade it`)
   for (const { obstacle, source, service } of mounts) {
     if (obstacle !== undefined) throw conflict(obstacle)
     if (!tx.movesOfVolume(source.name).every(hasEnded)) throw conflict(`${source.name} is being moved`)

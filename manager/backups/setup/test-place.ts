@@ -4,7 +4,6 @@ import { Semaphore } from '#base/semaphore.js'
 import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import type { PlaceTestJson } from '#model/backups/backup-runs.js'
-import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import { nodeName, type Node } from '#model/node.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -70,7 +69,7 @@ export async function testPlace(
     holders.length > 0 &&
       `the repository is on a local disk of ${listSome(holders)}, so the backups are lost with that host. Use s3:, sftp: or a network share`,
     untested.length > 0 &&
-      `the repository was not tested from ${listSome(untested)}. Data there gets a backup once its node is up and runs skep ${stackBackupsSince}`,
+      `the repository was not tested from ${listSome(untested)}. Data there gets a backup once its node is up`,
     ...results.map(({ fault }) => fault),
     describeChange(view, place, repositoryId),
     holdsSchedules(view) && `${scheduleHoldText}: ${scheduleHoldRemedy}`,

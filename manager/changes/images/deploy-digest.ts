@@ -89,7 +89,7 @@ async function admitOnNode(
   const running = eligible.filter((node) => used.has(node.id))
   const nodes = running.length > 0 ? running : eligible
   const node = nodes[attempt % nodes.length]
-  if (!node) throw unavailable(`no node with skep ${questions.admitImage.since} or later can run ${spec.name}`)
+  if (!node) throw unavailable(`no node that is ready can run ${spec.name}`)
   const { registryAuth, labels } = spec.task.container ?? {}
   const query = { image, registryAuth, limit: labels?.[vulnerabilityLimitLabel] }
   using _allowed = deps.allowImage(node.id, familiarName(parseReference(image)))

@@ -5,10 +5,8 @@ import { listBoundParts, partOfMount, partWithin, withVolumeForDirectory } from 
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { hasEnded, type VolumeMove } from '#model/data/volume-move.js'
-import { newStepsSince } from '#model/data/volume-move-steps.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { nodeName, type Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import { replacedPathLabel } from '#model/stacks/project-paths.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -81,7 +79,6 @@ export function describeNewVolume(
 export function findDirectoryProblem(tx: ReadTx, move: DirectoryMove): string | undefined {
   const { directory, volume, node } = move
   const name = nodeName(node)
-  if (!runsAtLeast(node, newStepsSince)) return `${name} runs an older skepd. Upgrade it first`
   const users = listDirectoryUsers(tx, move)
   if (users.length === 0) return `no service binds it on ${name}. Take its path from "skep volume copies"`
   const overlaps = (other: string): boolean =>

@@ -2,7 +2,7 @@ import { conflict, messageOf, withMessage } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { drainAttemptsMax, type MeasuredMove, type PlannedMove } from '#model/data/volume-move.js'
-import { newStepsSince, type MoveStep, type StepReport } from '#model/data/volume-move-steps.js'
+import type { MoveStep, StepReport } from '#model/data/volume-move-steps.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { groupsOn, groupWith } from './groups.js'
@@ -88,7 +88,7 @@ class DrainChecker {
   private async checkTarget(move: PlannedMove, details: unknown): Promise<void> {
     const { targetId, targetName, volumes } = move
     const takenBytes = Math.round(this.takenBytes.get(targetId) ?? 0)
-    if (canAnswer(this.tx.get('node', targetId), { since: newStepsSince }))
+    if (canAnswer(this.tx.get('node', targetId), questions.volumeMove))
       await this.runStep(targetId, { step: 'check', moveId: 'plan', volumes, details, takenBytes }).catch(
         (thrown: unknown) => {
           throw withMessage(thrown, `${targetName}: ${messageOf(thrown)}`)

@@ -16,8 +16,8 @@ import { matchesPlacement } from '../../orchestrator/rules/placement.js'
 import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 
-/** The states of paths, by node and path. A node that is not ready has no entry, and one of an older release has `old`. */
-export type PathAnswers = ReadonlyMap<string, ReadonlyMap<string, PathState | 'old'>>
+/** The states of paths, by node and path. A node that is not ready has no entry. */
+export type PathAnswers = ReadonlyMap<string, ReadonlyMap<string, PathState>>
 
 /** A path of a service, with a task that binds it. */
 export interface PathUse extends BoundPath {
@@ -58,7 +58,6 @@ export function judgePaths(tx: ReadTx, service: Service, answers: PathAnswers): 
 /** Compares what each node has at one path with what the service has used so far. */
 class PathJudge {
   private readonly runningIds: ReadonlySet<string>
-  private readonly startedIds: ReadonlySet<string>
   /** The node of each slot's last task with this path. */
   private readonly lastIds = new Map<number, string>()
   /** Whether a slot's last task with this path was on a node that is lost. */
@@ -80,7 +79,6 @@ class PathJudge {
     const running = tasks.filter((task) => isWanted(task) && task.status.state === TaskState.running)
     const usableIds = new Set<string>(nodes.filter(keepsItsFiles).map(({ id }) => id))
     this.runningIds = new Set(running.map(({ nodeId }) => nodeId).filter((id) => usableIds.has(id)))
-    this.startedIds = new Set(tasks.filter((task) => lastStarted([task])).map(({ nodeId }) => nodeId))
     const data = singleWriterDataOf(service, use.user).find(({ target }) => target === use.target)
     const recordedId = data && findDirectoryHome(tx, service, data)?.nodeId
     // Without the defaults, a task may begin anew when its node is lost. A recorded directory has its own rule for that.
@@ -114,13 +112,8 @@ class PathJudge {
     if (isUsedThere) return undefined
     const slots = this.findSlotsWithContents()
     if (state === 'missing' || state === 'empty') return slots && this.describe(state, slots)
-    if ((state !== 'unknown' && state !== 'old') || isSystemPath(path) || (isCreated && !slots)) return undefined
-    if (state === 'unknown') return this.describe('silent', [])
-    if (this.startedIds.has(node.id) || this.hasModel('share')) return undefined
-    if (this.service.spec.defaults) return this.describe('old', [])
-    // A new replica, or one whose node is lost, stops for nothing if it tries a node that cannot be asked.
-    const placedSlots = [...this.lastIds.keys()].sort((a, b) => a - b)
-    return placedSlots.length > 0 ? this.describe('old', placedSlots) : undefined
+    if (state !== 'unknown' || isSystemPath(path) || (isCreated && !slots)) return undefined
+    return this.describe('silent', [])
   }
 
   private get isToldToStay(): boolean {
@@ -168,10 +161,10 @@ class PathJudge {
   }
 
   private isAnswered(nodeId: string): boolean {
-    return !['unknown', 'old'].includes(this.stateOn(nodeId))
+    return this.stateOn(nodeId) !== 'unknown'
   }
 
-  private stateOn(nodeId: string): PathState | 'old' {
+  private stateOn(nodeId: string): PathState {
     return this.answers.get(nodeId)?.get(this.use.path) ?? 'unknown'
   }
 }

@@ -2,7 +2,7 @@ import { getOrCreate } from '#base/get-or-create.js'
 import { findingOf } from '#model/data/bound-paths.js'
 import { askedPathsMax, type PathGap, type PathState } from '#model/data/path-gap.js'
 import { NodeState, type Node } from '#model/node.js'
-import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
+import { ask, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service } from '#model/service.js'
@@ -37,8 +37,7 @@ export async function askForPaths(deps: AskDeps, tx: ReadTx, services: readonly 
   )
 }
 
-async function askNode(deps: AskDeps, node: Node, paths: string[]): Promise<Map<string, PathState | 'old'>> {
-  if (!canAnswer(node, questions.pathStates)) return new Map(paths.map((path) => [path, 'old']))
+async function askNode(deps: AskDeps, node: Node, paths: string[]): Promise<Map<string, PathState>> {
   const states = new Map<string, PathState>()
   for (let at = 0; at < paths.length; at += askedPathsMax) {
     const part = paths.slice(at, at + askedPathsMax)

@@ -2,14 +2,8 @@ import { listSome } from '#base/list-some.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import { splitByWidth } from '#model/networks/port-access.js'
-import {
-  isPrivate,
-  pendingPortsLabel,
-  privatePortsLabel,
-  privatePortsSince,
-} from '#model/networks/private-port-label.js'
+import { isPrivate, pendingPortsLabel, privatePortsLabel } from '#model/networks/private-port-label.js'
 import { nodeName } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { findClosedPorts, namePorts } from '../../specs/rules/closed-ports.js'
@@ -35,7 +29,7 @@ export function privatePortFaults(tx: ReadTx): Fault[] {
     )
 }
 
-/** A container that an older node has started keeps lacking its private ports in host mode after the node's upgrade. */
+/** A container that 0.4.0 has started keeps lacking its private ports in host mode after the node's upgrade. */
 function findUnbound(tx: ReadTx, { id, spec }: Service): Closed[] {
   const ports = splitByWidth(spec.endpoint?.ports ?? []).narrow.filter(({ publishMode }) => publishMode === 'host')
   if (ports.length === 0) return []
@@ -44,7 +38,7 @@ function findUnbound(tx: ReadTx, { id, spec }: Service): Closed[] {
     const runs = status.state === TaskState.running && desiredState === TaskState.running
     const isMeant = endpoint?.ports.some((port) => isPrivate(port) && port.publishMode === 'host')
     const lacks = runs && isMeant && !status.ports.some(isPrivate)
-    return lacks && node && runsAtLeast(node, privatePortsSince) ? nodeName(node) : []
+    return lacks && node ? nodeName(node) : []
   })
   if (nodes.length === 0) return []
   return [

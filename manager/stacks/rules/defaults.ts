@@ -1,8 +1,6 @@
-import { defaultsFeature, defaultsSince } from '#model/stacks/stack-defaults.js'
 import { hasServicesOrNetworks } from './existence.js'
 import { sourceOf } from './source.js'
 import { updateStackRow } from './stack-row.js'
-import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
 /** Whether the stack has the defaults of `skep deploy`. It keeps them until it is removed. */
@@ -10,11 +8,8 @@ export function hasDefaults(tx: ReadTx, stack: string | undefined): boolean {
   return stack !== undefined && tx.get('stackGrants', stack)?.hasDefaults === true
 }
 
-/** Throws `conflict` with the managers to upgrade, if some would lose the defaults. */
 export function turnOnDefaults(tx: WriteTx, stack: string): void {
-  if (hasDefaults(tx, stack)) return
-  useRelease(tx, defaultsSince, defaultsFeature)
-  updateStackRow(tx, stack, { hasDefaults: true })
+  if (!hasDefaults(tx, stack)) updateStackRow(tx, stack, { hasDefaults: true })
 }
 
 /** A stack that follows a repository keeps them for its next commit, also while it has no services. */

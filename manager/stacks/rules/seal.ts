@@ -1,7 +1,5 @@
-import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import type { ProblemSubject } from '#model/monitoring/problem.js'
 import type { StackSeal } from '#model/stacks/stack-seal.js'
-import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { hasServicesOrNetworks } from './existence.js'
 import { ownerOf } from './owner.js'
@@ -33,7 +31,6 @@ export function sealOfSubject(tx: ReadTx, { kind, id, name }: ProblemSubject): S
 
 /** The seal applies to the services and networks that are written after this call. */
 export function sealStack(tx: WriteTx, stack: string, seal: StackSeal): void {
-  useRelease(tx, stackBackupsSince, 'a sealed copy of a stack')
   updateStackRow(tx, stack, { seal })
 }
 

@@ -6,7 +6,6 @@ import { checkApiConfig } from '#model/access/api-port.js'
 import { ledByThisRelease } from '#model/release.js'
 import { checkHttpConfig } from '#model/http/http-settings.js'
 import { checkZone } from '#model/jobs/job-schedule.js'
-import { pathMtuFeature } from '#model/networks/path-mtu.js'
 import { createCsr } from '#pki/csr.js'
 import { createJoinToken } from '#pki/join-token.js'
 import { issueNodeCertificate, roleUnits } from '#pki/node-certificate.js'
@@ -76,9 +75,7 @@ export async function foundCluster(options: FoundOptions): Promise<FoundedCluste
         ca: { ...spec.ca, signingCaKeyPem: '' },
         ...(dataPathMtu ? { dataPathMtu } : {}),
       },
-      ...(dataPathMtu
-        ? { managerReleaseMin: pathMtuFeature.since, managerReleaseFeature: pathMtuFeature.name }
-        : ledByThisRelease),
+      ...ledByThisRelease,
       rootCa: {
         ...root,
         digest,

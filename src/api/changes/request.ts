@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events'
-import { conflict, invalid, messageOf } from '#base/errors.js'
+import { invalid, messageOf } from '#base/errors.js'
 import { own } from '#base/own.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { AppliedChange, ChangeRequest, FirstTask, PlannedChange } from '#model/stacks/change-plan.js'
@@ -20,10 +20,7 @@ import { configSpec, secretSpec } from '#model/secret.js'
 import { checkServiceCount, stackLabel } from '#model/stacks/stack.js'
 import { parseLifetime } from '#model/stacks/stack-lifetime.js'
 import { originLengthMax, type StackOrigin, type StackOriginJson } from '#model/stacks/stack-origin.js'
-import { defaultsSince, explainOlderManagers } from '#model/stacks/stack-defaults.js'
 import { withNotedFacts } from '#model/services/service-defaults.js'
-import { nodeName } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import { coversStack } from '#model/access/user.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
 import { plannedNameOf } from '#model/images/planned-build.js'
@@ -178,7 +175,6 @@ export async function completeRequest(
 ): Promise<CompletedRequest> {
   const { stack, rollbackTo } = sent
   checkServiceCount(plannedImages.length)
-  if (sent.defaults) await checkLeaderHasDefaults(deps)
   const lostImages =
     stack !== undefined && rollbackTo !== undefined && coversStack(rights, stack)
       ? await findLostImages(deps, stack, rollbackTo)
@@ -230,13 +226,6 @@ export async function completeRequest(
         ? { ...change, warnings: [...(warningsOf.get(change.name) ?? []), ...change.warnings] }
         : change,
   }
-}
-
-/** An older leader would drop the field, and deploy without the defaults. A newer one checks the other managers. */
-async function checkLeaderHasDefaults({ swarm }: RequestDeps): Promise<void> {
-  const leader = (await swarm.control().listNodes()).find(({ managerStatus }) => managerStatus?.leader)
-  if (leader?.description && !runsAtLeast(leader, defaultsSince))
-    throw conflict(explainOlderManagers([`${nodeName(leader)} (${leader.description.engineVersion})`]))
 }
 
 async function findNetworkErrors({ swarm, networks }: RequestDeps, bodies: NetworkCreateBody[]): Promise<string[]> {

@@ -4,10 +4,9 @@ import { Semaphore } from '#base/semaphore.js'
 import { nodeName, type Node } from '#model/node.js'
 import { ask, canAnswer, type Question } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { oldestRelease, runsAtLeast } from '#model/release.js'
+import { oldestRelease } from '#model/release.js'
 import type { RemovedVolumesJson } from '#model/stacks/stack-history.js'
 import { checkStackName, stackLabel, type VolumeRemoval } from '#model/stacks/stack.js'
-import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import { describeFates } from '#model/data/removed-volume.js'
 import type { Scope } from '../access/scope.js'
 import type { ApiDeps } from '../backends.js'
@@ -47,11 +46,8 @@ export function purgeRoute(deps: Deps): Route {
     const stack = exchange.param('name')
     checkStackName(stack)
     const control = deps.swarm.control()
-    // A leader without this method has kept nothing, although its nodes may have.
-    await control.purgeStack(stack, exchange.actor).catch((thrown: unknown) => {
-      if (kindOf(thrown) !== 'unsupported') throw thrown
-    })
-    const keepers = (await control.listNodes()).filter((node) => runsAtLeast(node, stackBackupsSince))
+    await control.purgeStack(stack, exchange.actor)
+    const keepers = (await control.listNodes()).filter(({ description }) => description !== undefined)
     const { failures } = await askNodes(deps, keepers, questions.purgeStack, stack, exchange.signal)
     const errors = failures.map(
       ({ host, thrown }) => `${host} may still keep data of stack ${stack}: ${messageOf(thrown)}`,

@@ -1,7 +1,6 @@
 import { rfc3339 } from '#base/clock.js'
-import { conflict, invalid, notFound } from '#base/errors.js'
+import { invalid, notFound } from '#base/errors.js'
 import type { Control } from '#model/control.js'
-import { directoryMovesFeature, directoryMovesSince } from '#model/data/directory-move.js'
 import { localVolumesOf } from '#model/data/local-volumes.js'
 import { byCreation, type VolumeMove } from '#model/data/volume-move.js'
 import {
@@ -13,8 +12,6 @@ import {
   type VolumeMoveDetails,
   type VolumeMoveJson,
 } from '#model/data/volume-move-json.js'
-import { nodeName } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import { filterMoves } from '../access/filters/resources.js'
@@ -28,7 +25,6 @@ export function volumeMoveRoutes({ swarm, standbys }: Pick<ApiDeps, 'swarm' | 's
     const [target, source] = [exchange.query.text('node'), exchange.query.text('from')]
     if (target === undefined) throw invalid('name the node that is to get the volume in the query parameter "node"')
     const directory = exchange.query.text('directory')
-    if (directory !== undefined) await checkManagersMoveDirectories(swarm.control())
     const from = directory === undefined ? source !== undefined && { source } : { source: target, directory }
     const move = await swarm.control().moveVolume({ volume: exchange.param('name'), target, ...from })
     const warnings = swarm
@@ -82,17 +78,6 @@ export function volumeMoveRoutes({ swarm, standbys }: Pick<ApiDeps, 'swarm' | 's
     { method: 'GET', path: '/skep/v1/nodes/:id/drain-plan', handle: plan },
   ]
   return routes.map((route) => ({ ...route, handle: route.handle }))
-}
-
-/** An older leader would ignore the directory. It refuses all the same, because the source is the target, but not clearly. */
-async function checkManagersMoveDirectories(control: Control): Promise<void> {
-  const older = (await control.listNodes()).filter(
-    (node) => node.managerStatus && !runsAtLeast(node, directoryMovesSince),
-  )
-  if (older.length > 0)
-    throw conflict(
-      `${directoryMovesFeature} needs skep ${directoryMovesSince} on all managers: first upgrade ${older.map(nodeName).join(', ')}`,
-    )
 }
 
 /**

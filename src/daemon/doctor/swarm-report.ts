@@ -1,11 +1,11 @@
 import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
 import type { JudgedFault } from '#manager/monitoring/problems/causes.js'
-import { pathMtuOf } from '#manager/monitoring/problems/mtu-faults.js'
 import type { NodeAnswers } from '#manager/monitoring/problems/node-answers.js'
 import { listUnjudged } from '#manager/monitoring/problems/rows.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { isAboutRoot, type DoctorReport, type Finding, type HostReport } from '#model/monitoring/doctor-report.js'
+import { effectiveMtu } from '#model/networks/path-mtu.js'
 import { nodeName } from '#model/node.js'
 import { isOpenProblem, type Problem } from '#model/monitoring/problem.js'
 import { problemKindOf, type ProblemCode } from '#model/monitoring/problem-codes.js'
@@ -82,7 +82,7 @@ function passedBetween(tx: ReadTx, hosts: readonly HostReport[], found: readonly
     .flatMap((node) => (subjects.has(node.id) ? [] : ok('nodes', `${nodeName(node)} answers`)))
   if (hosts.length > 1 && !codes.has('clocks-differ')) passed.push(ok('clocks', 'show the same time'))
   const setting = tx.list('cluster')[0]?.spec.dataPathMtu
-  const mtus = hosts.map((host) => pathMtuOf(tx.get('node', host.NodeID), host, setting)).filter((mtu) => mtu > 0)
+  const mtus = hosts.map((host) => effectiveMtu(host.DataPathMtu, setting)).filter((mtu) => mtu > 0)
   if (mtus.length > 1) passed.push(ok('mtu', `${mtus[0]} on all hosts`))
   return passed
 }

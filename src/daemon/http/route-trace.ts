@@ -116,7 +116,7 @@ async function traceAnswer(
     const found = findRoute(routes, name, pathname)
     return !found || !isAsleep(found.service.spec)
   }
-  if (!['reached', 'olderNode'].includes(kind) || fault?.level === 'problem' || !mayFollow(url)) return []
+  if (kind !== 'reached' || fault?.level === 'problem' || !mayFollow(url)) return []
   const request = { method: 'HEAD', url, address, ports: webPorts(deps, deps.view), mayFollow } as const
   return [answerStep(await followRedirects(deps, request, deps.signal), address, status?.Maintenance !== undefined)]
 }
@@ -131,7 +131,7 @@ function proxySteps(view: ReadTx): Finding[] {
 /** Visitors who come through a proxy see its certificate, so the swarm's does not keep them from the site. */
 function certificateSteps({ view, clock }: RouteTraceDeps, name: string, judged: readonly JudgedVisit[]): Finding[] {
   const isBehindProxy = judged.every(({ visit }) =>
-    visit.kind === 'reached' ? visit.hasFront : ['hidden', 'olderNode', 'redirected'].includes(visit.kind),
+    visit.kind === 'reached' ? visit.hasFront : ['hidden', 'redirected'].includes(visit.kind),
   )
   const status = certificateStatuses(view, clock.nowMs()).find(({ Name }) => Name === name)
   if (!status)

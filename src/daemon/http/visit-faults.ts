@@ -4,7 +4,7 @@ import { listSome } from '#base/list-some.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { describeAnswer, hasProxyHeader, originRemedy } from '#model/http/front-answers.js'
 import { healthPath, isAddressName, routeAddress } from '#model/http/http-route.js'
-import { visitsSince, type SeenRequest } from '#model/http/visit-token.js'
+import type { SeenRequest } from '#model/http/visit-token.js'
 import { familyOf } from '#model/networks/address-text.js'
 import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
 import { addressOwnersIn } from './route-checks.js'
@@ -80,8 +80,6 @@ function faultOnTheWay(visit: Exclude<Visit, { kind: 'reached' }>, remedy: strin
         `open the site in a browser. If that is your CDN or proxy, let it pass ${healthPath}/* on`,
       )
     }
-    case 'olderNode':
-      return warning(`nodes before ${visitsSince} do not identify their swarm, ${cannotTell}`, 'upgrade all nodes')
     case 'otherSwarm':
       return problem(
         'another skep swarm answers, or a node that lacks the route',

@@ -5,9 +5,7 @@ import type { ServiceRoute } from '#manager/http/status.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { isRefusal, originFaultOf, type OriginFault } from '#model/http/front-answers.js'
 import { healthPath } from '#model/http/http-route.js'
-import { readVisitAnswer, visitDigits, visitsSince, type SeenRequest } from '#model/http/visit-token.js'
-import { NodeState } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
+import { readVisitAnswer, visitDigits, type SeenRequest } from '#model/http/visit-token.js'
 import { digestOf } from '#sys/digest.js'
 import { followRedirects, type Walk } from './redirects.js'
 import { addressOwnersIn, findRoute, isCertificateOf, isOfSwarm } from './route-checks.js'
@@ -41,8 +39,6 @@ type Outcome =
   | { kind: 'hostChanged' }
   /** A refusal or a redirect hides what is behind the server. */
   | { kind: 'hidden'; reply: Reply; next: URL | undefined }
-  /** The answer may be from a node that knows no tokens. */
-  | { kind: 'olderNode' }
   | { kind: 'otherSwarm' }
   | { kind: 'otherServer'; reply: Reply }
 
@@ -94,13 +90,9 @@ export async function visitPort(
   signal: AbortSignal,
 ): Promise<Visit> {
   const { name, route, routes, usesTls } = site
-  const hasOlderNodes = view
-    .list('node')
-    .some((node) => node.description && node.status.state !== NodeState.down && !runsAtLeast(node, visitsSince))
-  // A proxy in front may forward only the route's path, and may drop queries. But older nodes answer only the exact health
-  // path themselves: any other would reach a task, and wake its service.
-  const path = hasOlderNodes ? `${healthPath}?` : `${route.path}${healthPath}/`
-  const { service } = findRoute(routes, name, hasOlderNodes ? healthPath : path) ?? site
+  // A proxy in front may forward only the route's path, and may drop queries.
+  const path = `${route.path}${healthPath}/`
+  const { service } = findRoute(routes, name, path) ?? site
   const nonce = deps.ids.hexId().slice(-visitDigits.nonce)
   const token = `${nonce}-${digestOf(`${service.id}:${nonce}`).slice('sha256:'.length).slice(0, visitDigits.proof)}`
   const url = new URL(
@@ -108,14 +100,14 @@ export async function visitPort(
   )
   const walk = await followRedirects(deps, { method: 'GET', url, address, ports: webPorts(deps, view) }, signal)
   const isProxyPort = addressOwnersIn(view)(address) !== undefined && port === portsOf(deps, view, site).own
-  return { ...readWalk(view, site, walk, { token, hasOlderNodes, isProxyPort }), address, port }
+  return { ...readWalk(view, site, walk, { token, isProxyPort }), address, port }
 }
 
 function readWalk(
   view: ReadTx,
   { name, route }: Site,
   { url, reply: probed, next, isLoop }: Walk,
-  { token, hasOlderNodes, isProxyPort }: { token: string; hasOlderNodes: boolean; isProxyPort: boolean },
+  { token, isProxyPort }: { token: string; isProxyPort: boolean },
 ): Outcome {
   if ('failure' in probed) return { kind: 'unreachable', ...probed }
   const reply = probed.value
@@ -131,15 +123,9 @@ function readWalk(
   // Any other server may have a certificate from a secret too.
   const isShared =
     view.get('httpCertificate', name)?.issued?.source === 'secret' && isCertificateOf(view, name, certificate)
-  const isHealthAnswer = hasOlderNodes && !answer && isOlderHealthAnswer(reply)
-  const isSomeProxy = isHealthAnswer || answer !== undefined
-  if (
-    (hasOwnCertificate && !isShared) ||
-    (isSomeProxy && !isForwarded && (isProxyPort || (hasOwnCertificate && hasOlderNodes)))
-  )
+  if ((hasOwnCertificate && !isShared) || (answer && !isForwarded && isProxyPort))
     return { kind: 'reached', hasFront: false, certificate }
   if (answer && answer.host !== url.hostname) return { kind: 'hostChanged' }
-  if (isHealthAnswer) return { kind: 'olderNode' }
   const fault = isRefusal(reply) ? undefined : originFaultOf(reply)
   if (fault) return { kind: 'originFailed', fault, reply }
   // A login page has another URL.
@@ -149,11 +135,5 @@ function readWalk(
   if (next && target !== name && next.hostname === target) return { kind: 'redirected', target }
   if (next || isDiverted || isRefusal(reply))
     return { kind: 'hidden', reply, next: next ?? (isDiverted ? url : undefined) }
-  if (hasOlderNodes && route.path !== '') return { kind: 'olderNode' }
   return answer ? { kind: 'otherSwarm' } : { kind: 'otherServer', reply }
-}
-
-function isOlderHealthAnswer({ status, headers }: Reply): boolean {
-  const isPlain = headers['content-type']?.split(';')[0] === 'text/plain'
-  return [200, 503].includes(status) && isPlain && headers['cache-control'] === 'no-store'
 }

@@ -2,11 +2,10 @@ import type { Clock } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import { asSentence } from '#base/sentence.js'
-import { openPortsSince, type HostOpenPorts, type OpenPortsReport } from '#model/monitoring/open-ports.js'
+import type { HostOpenPorts, OpenPortsReport } from '#model/monitoring/open-ports.js'
 import { nodeName, type Node } from '#model/node.js'
 import { ask, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { runsAtLeast } from '#model/release.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 
 /** The most nodes to ask at once. */
@@ -42,8 +41,6 @@ async function askForPorts(deps: AskDeps, node: Node, signal: AbortSignal): Prom
   const named = { Hostname: nodeName(node), NodeID: node.id }
   const unknown = (Unknown: string): HostOpenPorts => ({ ...named, Addresses: [], Ports: [], Unknown })
   if (node.status.state !== 'ready') return unknown('It is not connected to the managers.')
-  if (!runsAtLeast(node, openPortsSince))
-    return unknown(`It runs a release before ${openPortsSince}, which cannot tell.`)
   try {
     return { ...(await ask(deps, node.id, questions.openPorts, undefined, signal)), ...named }
   } catch (thrown) {

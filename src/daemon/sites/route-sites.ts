@@ -79,9 +79,9 @@ async function checkProxy(
   const { proxyProtocolSources, trustedProxies } = httpSettingsIn(view)
   if (proxyProtocolSources.some((subnet) => containsAddress(parseSubnet(subnet), loopback))) return undefined
   const visit = await visitPort(deps, view, site, { address: loopback, port }, signal)
-  if (visit.kind !== 'reached' && visit.kind !== 'olderNode') return fails(`the proxy on ${hostname()} fails`)
+  if (visit.kind !== 'reached') return fails(`the proxy on ${hostname()} fails`)
   // Visitors who come through a trusted proxy see its certificate.
-  if (visit.kind !== 'reached' || !visit.certificate || trustedProxies.length > 0) return undefined
+  if (!visit.certificate || trustedProxies.length > 0) return undefined
   const own = status?.Certificates.find(({ Name }) => Name === site.route.name)
   if (isFor(visit.certificate, site.name))
     return own?.State === 'expired' || Date.parse(visit.certificate.validTo) < clock.nowMs()

@@ -1,7 +1,7 @@
 import { decodeJwt, errors, jwtVerify, type JWTPayload, type JWTVerifyResult } from 'jose'
 import type { SignInRequest } from '#api/users/backend.js'
 import type { Clock } from '#base/clock.js'
-import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { messageOf, StatusError } from '#base/errors.js'
 import { RecentMap } from '#base/recent-map.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { hasEarlierSignIn, listSupersededKeys } from '#manager/users/rules/earlier-sign-ins.js'
@@ -17,13 +17,7 @@ import {
   withoutUnverifiedEmail,
   type TokenClaims,
 } from '#model/access/claims.js'
-import {
-  clockToleranceMs,
-  type Issuer,
-  type IssuerSpec,
-  type RefusedSignIn,
-  type VerifiedSignIn,
-} from '#model/access/issuer.js'
+import { clockToleranceMs, type Issuer, type IssuerSpec, type VerifiedSignIn } from '#model/access/issuer.js'
 import { isAddressOf, keyBinding } from '#model/access/swarm-address.js'
 import { hasExpired } from '#model/access/user.js'
 import { sha256 } from '#pki/user-certificate.js'
@@ -102,7 +96,10 @@ export class TokenVerifier implements Disposable {
     if (ruleIds.length === 0) {
       const sentences = [explainMismatch(issuer, claims, 'email' in payload || 'email' in userInfo.claims)]
       if (lacksClaim && userInfo.note) sentences.push(userInfo.note)
-      if (isPerson && hasEarlierSignIn(tx, origin)) sentences.push(await endEarlierSignIns(request, signIn))
+      if (isPerson && hasEarlierSignIn(tx, origin)) {
+        await request.onRefused(signIn)
+        sentences.push('The keys of your earlier sign-ins were removed')
+      }
       throw refused(sentences.join('. '))
     }
     return {
@@ -172,17 +169,6 @@ async function readUserInfo(
   } catch (thrown) {
     if (!(thrown instanceof StatusError)) throw thrown
     return { claims: {}, failure: thrown }
-  }
-}
-
-/** Returns the sentence for the refusal. */
-async function endEarlierSignIns(request: SignInRequest, signIn: RefusedSignIn): Promise<string> {
-  try {
-    await request.onRefused(signIn)
-    return 'The keys of your earlier sign-ins were removed'
-  } catch (thrown) {
-    if (kindOf(thrown) !== 'unsupported') throw thrown
-    return 'The keys of your earlier sign-ins stay valid, because the leader runs an older release of skep'
   }
 }
 

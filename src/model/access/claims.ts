@@ -87,11 +87,6 @@ export function listGroupClaims(claims: TokenClaims): string[] {
     .slice(0, claimsMax)
 }
 
-/** Whether only a nested claim ties the rule to its owner. Managers of 0.4.0 refuse such a rule, and never match it. */
-export function reliesOnNestedClaim(issuerUrl: string, claims: readonly Claim[]): boolean {
-  return claims.every((claim) => !namesOwner(issuerUrl, claim) || nestedGroupClaim.test(claim.name))
-}
-
 /** A warning for a value with spaces or quotes around it, which are rarely meant. */
 export function describeStrayCharacters(claim: Claim): string | undefined {
   const bare = claim.value.replace(/^[\s"'\u2018\u201c]+|[\s"'\u2019\u201d]+$/g, '')

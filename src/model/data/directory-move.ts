@@ -7,7 +7,7 @@ import { cleanPath } from './task-data.js'
 
 /* A move that turns a directory of a node into a volume of that node. */
 
-/** Managers of older releases would take it for the move of a volume. */
+/** Daemons of older releases would take it for the move of a volume. */
 export const directoryMovesSince = '0.5.0'
 export const directoryMovesFeature = 'turning a directory into a volume'
 

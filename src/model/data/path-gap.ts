@@ -15,7 +15,7 @@ export interface PathGap {
    * - `empty`: the task would get an empty directory, while another node has contents.
    * - `elsewhere`: the task has written its data on the node `holder`, whatever this node has.
    * - `silent`: the node or its file server has not answered.
-   * - `old`: the node's release cannot be asked.
+   * - `old`: the node had 0.4.0, which cannot be asked. Only stored records have this cause.
    */
   cause: 'missing' | 'empty' | 'elsewhere' | 'silent' | 'old'
   /** The node whose directory can become a volume. */

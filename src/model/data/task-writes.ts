@@ -1,7 +1,5 @@
 /** The managers' question whether tasks that have ended have changed their data. */
 
-export const taskWritesSince = '0.5.0'
-
 /** The container of a task that has ended, and the paths in it at which the data is mounted. */
 export interface EndedWriter {
   containerId: string

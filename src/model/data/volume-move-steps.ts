@@ -5,9 +5,6 @@ import type { CopyStamp } from './volume-stamp.js'
 /** A node answers when the step is done, or after this time with its progress. The leader then asks again. */
 export const stepAnswerWithinMs = 1_000
 
-/** The first release whose nodes know the steps `check`, `prepareDirectory` and `copyDirectory`. */
-export const newStepsSince = '0.5.0'
-
 /**
  * One step of a move on one node. Each can be repeated, by any leader and after a restart of the node: asking starts the
  * work unless it is running or done. A step that fails throws an error with the remedy, and asking again starts it anew.

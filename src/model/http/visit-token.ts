@@ -6,9 +6,6 @@
  * Otherwise it says only `visit=TOKEN&host=NAME`, so strangers learn no address of a tunnel.
  */
 
-/** The first release whose proxies know tokens. */
-export const visitsSince = '0.5.0'
-
 /** The hexadecimal digits of a token's parts. */
 export const visitDigits = { nonce: 16, proof: 32 } as const
 

@@ -1,25 +1,21 @@
 import { complete, count, flag, fraction, listOf, maybe, oneOf, orNull, text } from '../schema/json-check.js'
 import { pathAnswerWithinMs } from '../data/path-gap.js'
-import { taskWritesSince, writesSearchMaxMs, type EndedWriter } from '../data/task-writes.js'
+import { writesSearchMaxMs, type EndedWriter } from '../data/task-writes.js'
 import { memberStopMaxMs } from '../data/volume-restore.js'
 import type { PortClaim } from '../hosts/port-holder.js'
 import type { DigestComparison, ImageQuery, TagReading } from '../images/followed-image.js'
 import type { KeepImageRequest } from '../images/pinned-image.js'
 import type { LoginCheck } from '../images/registry-login.js'
-import { openPortsSince } from '../monitoring/open-ports.js'
-import { portQuery, portReply, sitesSince } from '../monitoring/site.js'
+import { portQuery, portReply } from '../monitoring/site.js'
 import type { HeldStackVolume } from '../stacks/project-paths.js'
-import { buildLogsSince, type BuildLogPart } from '../stacks/source-build.js'
+import type { BuildLogPart } from '../stacks/source-build.js'
 import type { VolumeRemoval, VolumeRemovalOrder } from '../stacks/stack.js'
-import { maintenanceSince, type MaintenanceState } from '../stacks/stack-maintenance.js'
-import { stackBackupsSince } from '../backups/stack-backup.js'
+import type { MaintenanceState } from '../stacks/stack-maintenance.js'
 import { jobOrder, jobReport } from './backup-job-shapes.js'
 import * as copies from './copy-shapes.js'
 import * as data from './data-shapes.js'
 import * as host from './host-shapes.js'
 import { answerWaitMaxMs, json, nothing, plainText, type Nature, type Question } from './question.js'
-
-export const trafficCheckQuestionSince = '0.5.0'
 
 /** A restore waits for the tasks of its volume to stop. */
 const restoreTimeoutMs = memberStopMaxMs + answerWaitMaxMs
@@ -56,7 +52,6 @@ export const questions = {
   }),
   openPorts: query({
     kind: 'open-ports',
-    since: openPortsSince,
     timeoutMs: 20_000,
     body: nothing,
     answer: json(host.hostOpenPorts, 1024 * 1024),
@@ -71,7 +66,6 @@ export const questions = {
   /** Which of these ports the node would leave to others. A stack is about to replace the project. */
   portHolders: query({
     kind: 'port-holders',
-    since: '0.5.0',
     timeoutMs: 2_000,
     body: json(
       complete<{ claims: PortClaim[]; replacedProject?: string | undefined }>({
@@ -99,7 +93,6 @@ export const questions = {
   /** Asks a port of a container from inside its own network namespace, which keeps no service awake. */
   containerPort: query({
     kind: 'container-port',
-    since: sitesSince,
     timeoutMs: 12_000,
     body: json(portQuery),
     answer: json(portReply, 256),
@@ -107,7 +100,6 @@ export const questions = {
   /** Whether the data of these containers has changed since the first of them started. */
   taskWrites: query({
     kind: 'task-writes',
-    since: taskWritesSince,
     timeoutMs: writesSearchMaxMs + 2_000,
     body: json(listOf(complete<EndedWriter>({ containerId: text, targets: listOf(text) }))),
     answer: json(oneOf('unchanged', 'changed', 'unknown')),
@@ -115,7 +107,6 @@ export const questions = {
   /** The last lines of the log of the container with this id. A rollback waits for the answer. */
   lastOutput: query({
     kind: 'last-output',
-    since: '0.5.0',
     timeoutMs: 2_000,
     body: plainText,
     answer: json(text, 32 * 1024),
@@ -123,7 +114,6 @@ export const questions = {
   /** Runs a traffic check in a task now: its own, or the one with this label. Null if the result says nothing. */
   trafficCheck: once({
     kind: 'traffic-check',
-    since: trafficCheckQuestionSince,
     timeoutMs: 15_000,
     body: json(complete<{ taskId: string; check?: string | undefined }>({ taskId: text, check: maybe(text) })),
     answer: json(orNull(complete<{ passes: boolean; reason: string }>({ passes: flag, reason: text }), null), 512),
@@ -131,7 +121,6 @@ export const questions = {
   /** Whether the node's proxy serves this state. The answer comes when it does, or after 10 s. */
   maintenance: query({
     kind: 'maintenance',
-    since: maintenanceSince,
     timeoutMs: 15_000,
     body: json(complete<MaintenanceState>({ stack: text, digest: text })),
     answer: json(oneOf('served', 'no-proxy', 'unconfirmed')),
@@ -139,7 +128,6 @@ export const questions = {
   /** The log of a followed stack's build from an offset on, or null if the node does not have it. */
   buildLog: query({
     kind: 'build-log',
-    since: buildLogsSince,
     timeoutMs: 10_000,
     body: json(complete<{ id: string; offset: number }>({ id: text, offset: count })),
     answer: json(orNull(complete<BuildLogPart>({ output: text, offset: count, message: text }), null), 1024 * 1024),
@@ -174,7 +162,6 @@ export const questions = {
   /** The first of the known digests that leads to the same images as the image's own, or else that one. */
   knownDigest: once({
     kind: 'known-digest',
-    since: '0.5.0',
     timeoutMs: 30_000,
     body: json(
       complete<DigestComparison>({
@@ -218,7 +205,6 @@ export const questions = {
   /** The node's volumes of the stack with this name, without old copies. */
   stackVolumes: query({
     kind: 'stack-volumes',
-    since: '0.5.0',
     timeoutMs: 5_000,
     body: json(text),
     answer: json(
@@ -241,7 +227,6 @@ export const questions = {
   /** The removed volumes that the node keeps of the stack with this name. */
   removedVolumes: query({
     kind: 'removed-volumes',
-    since: stackBackupsSince,
     timeoutMs: 15_000,
     body: json(text),
     answer: json(listOf(copies.removedVolume), 1024 * 1024),
@@ -249,7 +234,6 @@ export const questions = {
   /** Has the node delete the removed volumes and the snapshots of the stack with this name. */
   purgeStack: order({
     kind: 'purge-stack',
-    since: stackBackupsSince,
     body: json(text),
     answer: nothing,
   }),
@@ -277,7 +261,6 @@ export const questions = {
   /** Asks for the state of each path on the node. The answers have the order of the paths. */
   pathStates: query({
     kind: 'path-states',
-    since: '0.5.0',
     timeoutMs: pathAnswerWithinMs + 1_000,
     body: json(listOf(text)),
     answer: json(listOf(oneOf('missing', 'empty', 'file', 'directory', 'share', 'unknown')), 8192),
@@ -295,7 +278,7 @@ export const questions = {
     answer: json(listOf(data.volumeReport)),
   }),
   /** Has the node forget that a member's volume has shrunk, because its cluster has filled it again. */
-  volumeRebuilt: once({ kind: 'volume-rebuilt', since: '0.5.0', body: json(data.volumeQuery), answer: nothing }),
+  volumeRebuilt: once({ kind: 'volume-rebuilt', body: json(data.volumeQuery), answer: nothing }),
   volumeMove: once({
     kind: 'volume-move',
     body: json(data.moveStep),
@@ -315,7 +298,6 @@ export const questions = {
   /** Starts or joins one of `BackupJobs`. The answer comes within a second. `runBackupJob` asks until it has ended. */
   backupJob: order({
     kind: 'backup-job',
-    since: stackBackupsSince,
     body: json(jobOrder),
     answer: json(jobReport, 1024 * 1024),
   }),

@@ -73,16 +73,11 @@ export function listDefaults(spec: ServiceSpec): ServiceDefaultJson[] {
   return found
 }
 
-/**
- * The texts for a plan. It names the failure action once for the stack, and a rollback's order only if that is news.
- * `hasOlderNodes` says that tasks may run on nodes that know neither readiness nor early health checks.
- */
-export function summarizeDefaults(spec: ServiceSpec, hasOlderNodes = false): string[] {
+/** The texts for a plan. It names the failure action once for the stack, and a rollback's order only if that is news. */
+export function summarizeDefaults(spec: ServiceSpec): string[] {
   const all = listDefaults(spec)
   const update = all.find(({ Setting }) => Setting === 'update-order')?.Value
   return all
     .filter(({ Setting, Value }) => Setting !== 'failure-action' && (Setting !== 'rollback-order' || Value !== update))
-    .map(({ Setting, Text }) =>
-      hasOlderNodes && (Setting === 'ready' || Setting === 'health-check') ? `${Text} (not on older nodes)` : Text,
-    )
+    .map(({ Text }) => Text)
 }

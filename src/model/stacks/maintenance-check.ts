@@ -2,7 +2,7 @@ import { TimeLimit } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import { nodeName, NodeState, type Node } from '../node.js'
-import { ask, canAnswer, type AskDeps } from '../questions/question.js'
+import { ask, type AskDeps } from '../questions/question.js'
 import { questions } from '../questions/questions.js'
 import type { MaintenanceState, MissingNodeJson } from './stack-maintenance.js'
 
@@ -23,8 +23,6 @@ export async function waitForMaintenance(
     const { id, status } = node
     if (status.state === NodeState.down || status.state === NodeState.disconnected) return 'down'
     if (status.state !== NodeState.ready) return 'unconfirmed'
-    // An older node serves neither rules nor a page, so it is right about a stack that has none.
-    if (!canAnswer(node, questions.maintenance)) return state.digest === '' ? 'served' : 'outdated'
     const send = (): Promise<'served' | 'no-proxy' | 'unconfirmed'> =>
       ask(deps, id, questions.maintenance, state, limit.signal)
     return turns.run(send, limit.signal).catch(() => 'unconfirmed' as const)

@@ -18,7 +18,6 @@ import { earlierDaemon, isInHistory } from '../../support/releases/earlier-relea
 import { eventually } from '../../support/eventually.js'
 import { skipBecause, skipWithout } from '../../support/skip.js'
 import { followAdvice, type Terminal } from '../../support/advice.js'
-import { waitForFinding, waitForNoFinding } from '../../support/hosts/doctor-findings.js'
 import type { Outcome } from '../../lab/run-program.js'
 
 describe('bare hosts, managed over ssh', function () {
@@ -31,7 +30,6 @@ describe('bare hosts, managed over ssh', function () {
   /** What `swarm init` has printed. */
   let created: string
   /** The command that installs the previous package on a host. */
-  let back: string
 
   before(async function () {
     const sshd = backupToolOrSkip(this, 'sshd')
@@ -220,7 +218,7 @@ describe('bare hosts, managed over ssh', function () {
       new RegExp(`Backed up [^]*Stopped at ${failed}: [^]*Not upgraded yet: h\\d, h4.\nTo continue, find`),
     )
 
-    back = /To go back, run "(.*?)"/.exec(said)?.[1] ?? 'false'
+    const back = /To go back, run "(.*?)"/.exec(said)?.[1] ?? 'false'
     await lab.outside.runOk('ssh', [failed, back], { env: ssh.env })
     const key = await eventually('the swarm answers', () =>
       lab.host(Number(upgraded[1])).skep('swarm', 'unlock-key', '-q'),
@@ -257,14 +255,6 @@ describe('bare hosts, managed over ssh', function () {
   it('finds a port open while the kernel uses it for VXLAN', async () => {
     assert.match(await lab.host(1).runOk('ss', ['-Hlnu']), /:4789 /)
     assert.match(await laptop(0, 'node', 'add', 'ssh://host4'), /Checking the ports between 4 hosts/)
-  })
-
-  it("upgrades the worker that the swarm's MTU waits for", async () => {
-    await lab.outside.runOk('ssh', ['h4', back], { env: ssh.env })
-    await lab.host(1).skep('swarm', 'update', '--data-path-mtu=1400')
-    const finding = await waitForFinding(lab.host(1), /MTU of 1400 waits for skep \S+ on h4/)
-    await followAdvice(onLaptop, finding, 'mtu-faults.ts: swarm upgrade', { add: [newer] })
-    await waitForNoFinding(lab.host(1), /MTU of 1400 waits/)
   })
 
   it('leaves an upgraded swarm alone, and refuses an older package', async () => {

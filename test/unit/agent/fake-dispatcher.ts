@@ -35,7 +35,7 @@ export class FakeDispatcher {
   heartbeatFailure: Error | undefined
   hang = false
   isBusy = false
-  /** A manager before 0.5.0 does not name its release, and one before 0.4.0 cannot stop members. */
+  /** A manager before 0.5.0 does not name its release. */
   release = currentRelease
   /** Undefined for a leader before 0.6.0. */
   descriptionVersion: number | undefined = 1
@@ -112,10 +112,7 @@ export class FakeDispatcher {
       detachNetwork: async () => ({}),
       renameAttachment: async () => ({}),
       findNetwork: async ({ network }) => Promise.reject(notFound(`network ${network} not found`)),
-      stopMembers: async () => {
-        if (!isAtLeast(this.release, '0.4.0')) throw new StatusError('unsupported', 'unknown method')
-        return { taskIds: [] }
-      },
+      stopMembers: async () => ({ taskIds: [] }),
       reportMissingVolume: async () => ({ copies: '' }),
       wakeService: async () => ({}),
       listNeeds: async () => ({ volumes: [], images: [] }),

@@ -143,13 +143,13 @@ describe('the session of a node', () => {
   const eventuallyTaken = (count: number) => eventually(`${count} assignments`, () => taken.length === count)
 
   it('takes nothing from an outdated manager, and keeps saying goodbye until that is upgraded', async () => {
-    must(dispatchers['m1:2377'], 'it is there').release = '0.3.0'
+    must(dispatchers['m1:2377'], 'it is there').release = '0.4.0'
     const dispatcher = await start()
     await clock.advance(30_000)
-    assert.match(session.state.connected ? '' : session.state.error, /runs a release before skep 0\.4\.0/)
+    assert.match(session.state.connected ? '' : session.state.error, /runs a release before skep 0\.5\.0/)
     assert.deepEqual([dispatcher.sessions.length, dispatcher.assignmentCalls], [1, 0])
     assert.ok(dispatcher.goodbyes >= 30 && dispatcher.goodbyes === dispatcher.heartbeats)
-    dispatcher.release = '0.4.0'
+    dispatcher.release = '0.5.0'
     dispatcher.heartbeatFailure = unavailable('the manager restarts')
     await clock.advance(1_000)
     dispatcher.heartbeatFailure = undefined

@@ -12,8 +12,8 @@ describe('a node that the leader refuses for its release', () => {
       'GET /nodes': [
         {
           ID: 'n2',
-          Description: { Hostname: 'h2', Engine: { EngineVersion: '0.3.0' } },
-          Status: { State, Message: refusalMessage('0.3.0') },
+          Description: { Hostname: 'h2', Engine: { EngineVersion: '0.4.0' } },
+          Status: { State, Message: refusalMessage('0.4.0') },
         },
       ],
     })
@@ -30,7 +30,7 @@ describe('a node that the leader refuses for its release', () => {
     await using daemon = await startDaemon('disconnected')
     const { code, stderr } = await runLine('swarm upgrade', { host: daemon.host })
     assert.equal(code, 1)
-    assert.match(stderr, /h2: .*runs skep 0\.3\.0, but this swarm needs .*: install skep \S+ there/)
+    assert.match(stderr, /h2: .*runs skep 0\.4\.0, but this swarm needs .*: install skep \S+ there/)
   })
 })
 
@@ -44,10 +44,10 @@ describe('a manager that is too old for its swarm', () => {
       ManagerStatus: { Reachability: 'unreachable' },
     })
     await using daemon = await FakeDaemon.start({
-      'GET /info': { Swarm: { NodeID: 'n1', Skep: { OldestRelease: { Release: '0.5.0' } } } },
+      'GET /info': { Swarm: { NodeID: 'n1', Skep: { OldestRelease: { Release: '0.6.0' } } } },
       'GET /services': [],
       'GET /tasks': [],
-      'GET /nodes': [manager('n2', '0.4.0'), manager('n3', '0.5.0')],
+      'GET /nodes': [manager('n2', '0.5.0'), manager('n3', '0.6.0')],
     })
     const { stderr } = await runLine('swarm upgrade', { host: daemon.host })
     assert.deepEqual(stderr.match(/n\d(?=: the leader does not reach)/g), ['n3'])

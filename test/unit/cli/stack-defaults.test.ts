@@ -328,38 +328,26 @@ secrets: {key: {environment: KEY}}\nconfigs: {site: {content: text}}`
     assert.equal(view().get('stackGrants', 'shop'), undefined)
   })
 
-  it('promise no readiness for a worker of 0.4.0, if a task may run there', async () => {
-    await turnOn()
-    const { description, ...rest } = testNode('old')
-    await daemon.manager.store.update((tx) =>
-      tx.create('node', { ...rest, description: { ...description!, engineVersion: '0.4.0' } }),
-    )
-    assert.match(await plan('db: {image: redis, expose: [6379]}'), /requests wait meanwhile \(not on older nodes\)$/m)
-    const elsewhere = 'deploy: {placement: {constraints: ["node.id != old"]}}'
-    assert.match(await plan(`db: {image: redis, expose: [6379], ${elsewhere}}`), /requests wait meanwhile$/m)
-  })
-
   describe('beside a manager of 0.4.0', () => {
-    const addOldManager = (leader: boolean): Promise<unknown> => {
+    const addOldManager = (): Promise<unknown> => {
       const { spec, description, ...rest } = testNode('old')
       return daemon.manager.store.update((tx) =>
         tx.create('node', {
           ...rest,
           spec: { ...spec, role: 'manager' },
           description: { ...description!, engineVersion: '0.4.0' },
-          managerStatus: { raftId: 9, address: 'old:2377', leader, reachability: 'reachable' },
+          managerStatus: { raftId: 9, address: 'old:2377', leader: false, reachability: 'reachable' },
         }),
       )
     }
     const refusal = /"skep deploy" needs skep 0\.5\.0 on all managers: first upgrade old \(0\.4\.0\)/
 
-    it('are refused by the command and by the leader, until it is gone', async () => {
-      await addOldManager(false)
+    it('are refused by the command until it is gone', async () => {
+      await addOldManager()
       const { code, stderr } = await tryRun('deploy -f - shop', `services: {${web}}`)
       assert.equal(code, 1)
       assert.match(stderr, refusal)
       assert.match(stderr, /"skep stack deploy" works as before/)
-      await assert.rejects(api.plans.apply(changes), refusal)
       assert.deepEqual([names('network'), hasDefaults(view(), 'shop')], [[], false])
       await daemon.manager.store.update((tx) => tx.remove('node', 'old'))
       const terminal = (words: string[]) => tryRun(words, 'services: {worker: {image: app}}')
@@ -374,22 +362,13 @@ secrets: {key: {environment: KEY}}\nconfigs: {site: {content: text}}`
       assert.match(stderr, /needs skep 0\.5\.0 on all managers/)
       assert.deepEqual(names('service'), [])
     })
+  })
 
-    it('never reach an old leader, which would deploy without them', async () => {
-      await addOldManager(true)
-      daemon.control.apply = () => assert.fail('the leader has got the request')
-      await assert.rejects(api.plans.apply(changes), refusal)
-    })
-
-    it('are left out for a stack that begins to follow, which gets them otherwise', async () => {
-      const follow = (stack: string) => tryRun(`stack follow --detach ${stack} https://git.example.com/shop.git`)
-      await addOldManager(false)
-      assert.match((await follow('early')).stderr, /follows without the defaults/)
-      await daemon.manager.store.update((tx) => tx.remove('node', 'old'))
-      for (const stack of ['early', 'late']) assert.doesNotMatch((await follow(stack)).stderr, /without the defaults/)
-      assert.deepEqual([hasDefaults(view(), 'early'), hasDefaults(view(), 'late')], [false, true])
-      await run('stack unfollow late')
-      assert.equal(hasDefaults(view(), 'late'), false)
-    })
+  it('are given to a stack that begins to follow, until it ends that', async () => {
+    const { stderr } = await tryRun('stack follow --detach late https://git.example.com/shop.git')
+    assert.doesNotMatch(stderr, /without the defaults/)
+    assert.equal(hasDefaults(view(), 'late'), true)
+    await run('stack unfollow late')
+    assert.equal(hasDefaults(view(), 'late'), false)
   })
 })

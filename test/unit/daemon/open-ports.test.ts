@@ -20,13 +20,12 @@ const hostWith = (Hostname: string, Name: string): HostOpenPorts => ({
 })
 
 describe('the open ports of a swarm', () => {
-  it('are unknown on a node that is down, too old or silent, and no node speaks for another', async () => {
+  it('are unknown on a node that is down or silent, and no node speaks for another', async () => {
     const running = (engineVersion: string): { description: NodeDescription } => ({
       description: { engineVersion } as NodeDescription,
     })
     const nodes = [
       ...['own', 'new', 'silent'].map((id) => node(id, running('0.5.0'))),
-      node('old', running('0.4.0')),
       node('down', { ...running('0.5.0'), status: { state: 'down', message: '', address: '' } }),
     ]
     const askNode = nodesAnswering(questions.openPorts, (id) =>
@@ -42,7 +41,6 @@ describe('the open ports of a swarm', () => {
         ['own', 1],
         ['down', 'It is not connected to the managers.'],
         ['new', 1],
-        ['old', 'It runs a release before 0.5.0, which cannot tell.'],
         ['silent', 'It has not answered. It has no session.'],
       ],
     )

@@ -10,7 +10,6 @@ import { apiRoutes } from '#api/routes.js'
 import { ApiServer } from '#api/server.js'
 import type { UsersBackend } from '#api/users/backend.js'
 import type { Clock } from '#base/clock.js'
-import { StatusError } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { signInWithBrowser } from '#cli/commands/context/browser-sign-in.js'
 import { ensureJobKey } from '#client/config/contexts/job-key.js'
@@ -28,12 +27,10 @@ import { checkRuleClaims, parseClaim, readClaim } from '#model/access/claims.js'
 import { signInBytesMax, signInPath, type IssuerSpecJson } from '#model/access/issuer-json.js'
 import type { IssuerSpec, RuleSpec, SignedIn } from '#model/access/issuer.js'
 import { formatSwarmAddress, keyBinding, type SwarmAddress } from '#model/access/swarm-address.js'
-import { NodeRole } from '#model/node.js'
 import { sha256 } from '#pki/user-certificate.js'
 import { systemClock } from '#sys/system-clock.js'
 import { fakeDeps } from '#test/support/api/fake-backends.js'
 import { atHashOf, clientId, clientWithSecret, OidcIssuer } from '#test/support/api/oidc-issuer.js'
-import { node } from '#test/support/cluster/objects.js'
 import { eventually } from '#test/support/eventually.js'
 import { freePort } from '#test/support/free-port.js'
 import { refused } from '../manager/control/fixture.js'
@@ -414,12 +411,7 @@ describe('signing in with a token', function () {
       await refused('unauthorized', '"a-group-with-a-long-name-49"] and 10 more', signInPerson('1', { groups }))
     })
 
-    it('takes a rule for a nested claim only when all managers can match it', async () => {
-      const old = node('old', { spec: { name: '', labels: {}, role: NodeRole.manager, availability: 'active' } })
-      await swarm.store.update((tx) => tx.create('node', old))
-      await refused('conflict', 'needs skep 0.5.0 on all managers', allow('realm_access.roles=ops', { user: 'ci' }))
-      await allow('https://example.com/roles=ops', { user: 'ci' })
-      await swarm.store.update((tx) => tx.remove('node', old.id))
+    it('takes a rule for a nested claim', async () => {
       await allow('realm_access.roles=ops', { user: 'ci' })
       assert.equal((await signInPerson('1', {}, { realm_access: { roles: ['ops'] } })).user, 'ci')
     })
@@ -527,15 +519,13 @@ describe('signing in with a token', function () {
         await refused('unauthorized', 'were removed', signInPerson('1', {}, { groups: ['other'] }))
       })
 
-      it('ends nothing by rules that have changed since, and says so if the leader cannot end keys', async () => {
+      it('ends nothing by rules that have changed since', async () => {
         const token = await signPerson('1', { groups: ['new'] })
         const afterNewRule: typeof swarm.control.refuseSignIn = async (signIn) => {
           await allow('groups=newer', { user: 'ci' })
           return swarm.control.refuseSignIn(signIn)
         }
         await refused('unavailable', 'have changed', verify(token, '', afterNewRule))
-        const oldLeader = () => Promise.reject(new StatusError('unsupported', 'no such method'))
-        await refused('unauthorized', 'stay valid', verify(token, '', oldLeader))
         assert.deepEqual(keyIdsOf(name), [adminKey])
       })
 

@@ -92,16 +92,16 @@ describe('a swarm with nodes of several releases', () => {
         false,
       )
     }
-    await refused('conflict', /needs skep 0.5.0 on the nodes of its tasks: first upgrade n2$/, addFeature('agent'))
+    await refused('conflict', /needs skep 0.6.0 on the nodes of its tasks: first upgrade n2$/, addFeature('agent'))
     await addFeature('web')
     await manager.setNode('n2', (node) => withRelease(node, currentRelease))
     await addFeature('agent')
   })
 
   it('needs no upgrade of an outdated manager for features of the oldest release, and never promotes its like', async () => {
-    const { control, promote } = await swarmOf(['manager', currentRelease], ['manager', '0.1.0'], ['worker', '0.3.0'])
+    const { control, promote } = await swarmOf(['manager', currentRelease], ['manager', '0.1.0'], ['worker', '0.4.0'])
     await control.createService(serviceSpec('web', { labels: { 'skep.http': 'a.test=80' } }))
-    await refused('conflict', 'node n3 runs skep 0.3.0, but this swarm needs 0.4.0 or later', promote('n3'))
+    await refused('conflict', 'node n3 runs skep 0.4.0, but this swarm needs 0.5.0 or later', promote('n3'))
   })
 
   it('records the oldest release for its managers, and never lowers the record', async () => {
@@ -122,13 +122,13 @@ describe('a swarm with nodes of several releases', () => {
       ['manager', oldestRelease],
       ['worker', oldestRelease],
     )
-    const message = '--volume-policy stay needs skep 0.5.0 on all managers: first upgrade n2 (0.4.0), n3 (0.4.0)'
+    const message = '--volume-policy stay needs skep 0.6.0 on all managers: first upgrade n2 (0.5.0), n3 (0.5.0)'
     await refused('conflict', message, control.createService(withFeature))
     const { id, meta } = await control.createService(serviceSpec('db'))
     await upgrade('n2')
     await refused(
       'conflict',
-      /first upgrade n3 \(0.4.0\)$/,
+      /first upgrade n3 \(0.5.0\)$/,
       control.updateService(id, meta.version, withFeature, false),
     )
     await upgrade('n3')
@@ -145,8 +145,8 @@ describe('a swarm with nodes of several releases', () => {
       )
     const labelled = (label: string, value: string) =>
       control.createService(serviceSpec('b', { labels: { [label]: value } }))
-    await refused('conflict', /^--stop-on-disconnect needs skep 0.5.0/, stopAfter('30s'))
-    await refused('conflict', /^--dns-starting-tasks needs skep 0.5.0/, labelled('skep.dns.starting-tasks', 'true'))
+    await refused('conflict', /^--stop-on-disconnect needs skep 0.6.0/, stopAfter('30s'))
+    await refused('conflict', /^--dns-starting-tasks needs skep 0.6.0/, labelled('skep.dns.starting-tasks', 'true'))
     await upgrade('n2')
     for (const text of ['30', '-1s', '', '999h'])
       await refused('invalid', /use a duration such as 30s/, stopAfter(text))
@@ -163,34 +163,18 @@ describe('a swarm with nodes of several releases', () => {
     const deployment = { secrets: [], configs: [], networks: [], services: [withFeature], removedServices: [] }
     const applying = withFeatureChecks({ ...control, apply: () => assert.fail('the leader was asked') }, store)
     await refused('conflict', 'first upgrade n2', applying.apply(deployment, undefined, { kind: 'socket' }))
-    const change = { stack: 'shop', files: [], hostKeys: [], variables: {}, removedVariables: [], submodules: ['../a'] }
-    await refused(
-      'conflict',
-      'first upgrade n2',
-      withFeatureChecks(control, store).changeSource(change, { kind: 'socket' }),
-    )
   })
 
-  it("takes the swarm's MTU once all managers know it, and keeps it until it is set to 0", async () => {
-    const { control, store, upgrade, promote } = await swarmOf(
-      ['manager', currentRelease],
-      ['manager', oldestRelease],
-      ['worker', oldestRelease],
-    )
-    const update = async (change: { dataPathMtu?: number }, through = control): Promise<number | undefined> => {
+  it("keeps the swarm's MTU until it is set to 0", async () => {
+    const { control } = await swarmOf(['manager', currentRelease], ['manager', oldestRelease])
+    const update = async (change: { dataPathMtu?: number }): Promise<number | undefined> => {
       const { meta, spec } = await control.getCluster()
       const { dataPathMtu: _, ...others } = spec
       const rotate = { workerToken: false, managerToken: false, managerUnlockKey: false }
-      return (await through.updateCluster(meta.version, { ...others, ...change }, rotate)).spec.dataPathMtu
+      return (await control.updateCluster(meta.version, { ...others, ...change }, rotate)).spec.dataPathMtu
     }
-    const oldLeader = { ...control, updateCluster: () => assert.fail('the leader was asked') }
-    for (const through of [control, withFeatureChecks(oldLeader, store)])
-      await refused('conflict', 'first upgrade n2', update({ dataPathMtu: 1400 }, through))
-    assert.equal(await update({ dataPathMtu: 0 }), undefined)
-    await upgrade('n2')
     assert.equal(await update({ dataPathMtu: 1400 }), 1400)
     assert.equal(await update({}), 1400)
-    await refused('conflict', 'cannot be a manager', promote('n3'))
     assert.equal(await update({ dataPathMtu: 0 }), undefined)
   })
 
@@ -204,7 +188,7 @@ describe('a swarm with nodes of several releases', () => {
     await refused('conflict', 'first upgrade n2', control.createService(withFeature))
     await upgrade('n2')
     await control.createService(withFeature)
-    await refused('conflict', 'node n3 runs skep 0.4.0 and cannot be a manager', promote('n3'))
+    await refused('conflict', 'node n3 runs skep 0.5.0 and cannot be a manager', promote('n3'))
     await upgrade('n3')
     await promote('n3')
   })

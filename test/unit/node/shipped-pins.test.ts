@@ -9,7 +9,6 @@ import { shippedIdOf, shippedRepositoryOf } from '#model/images/shipped-image.js
 import type { Failure } from '#model/monitoring/failure.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { specDifferences } from '#model/services/spec-differences.js'
-import { agentFeatureOf } from '#model/settings/settings.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import { pinShippedMount } from '#node/shipped-pins.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
@@ -34,11 +33,10 @@ describe('the mount of a shipped path', () => {
     )
   }
 
-  it('fits nodes of every architecture, but none of an older release', async () => {
+  it('fits nodes of every architecture', async () => {
     const mount = await pin(wanting(sent))
     for (const architecture of ['x86_64', 'aarch64'])
       assert.equal(buildFor(mount.image?.fixedImage, { os: 'linux', architecture })?.id, sent)
-    assert.equal(agentFeatureOf(specWith(mount))?.since, '0.5.0')
   })
 
   it('is refused with files that its stack has not sent, except in a plan', async () => {

@@ -77,8 +77,7 @@ export const update = verb({
       await api.swarm.update(version?.Index ?? 0, spec)
     })
     stdout.write('Swarm updated.\n')
-    const mtu = flags['data-path-mtu']
-    if (mtu !== undefined) context.stderr.write(mtuWarnings(await api.nodes.list(), mtu))
+    if (flags['data-path-mtu'] !== undefined) context.stderr.write(mtuWarnings(await api.nodes.list()))
     if (given.has('http-port') || given.has('https-port'))
       warnOfProxies(context, await api.http.listProxyProblems({ ports: true }).catch(() => []))
     const [oldPort, port] = [before?.Skep?.API?.Port, flags['api-port']]

@@ -9,7 +9,6 @@ import type { VisitDeps } from '#daemon/http/visit.js'
 import type { ProxyTask } from '#agent/http/proxy-state.js'
 import { routeStatuses } from '#manager/http/status.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
-import { testNode } from '#test/support/cluster/manager-loops.js'
 import { freePort } from '#test/support/free-port.js'
 import { issueCertificate, type Issued } from '#test/support/http/issue-certificate.js'
 import { LoopbackProxy } from '#test/support/http/loopback-proxy.js'
@@ -317,20 +316,5 @@ withPrograms(describe, 'haproxy')('a site as its visitors see it', () => {
     await expectFault('problem', /the proxy in front is not trusted.*add 127.0.0.6/)
     addresses = ['127.0.0.1']
     await expectFault('problem', /reach the swarm directly/)
-  })
-
-  it('asks only for the plain health path while a node of 0.4.0 may answer', async () => {
-    await serve(`${name}=PORT`)
-    const description = { ...must(testNode('old').description, 'it has one'), engineVersion: '0.4.0' }
-    await swarm.write((tx) => tx.create('node', testNode('old', { description })))
-    await expectWorking()
-    // Such a node takes no notice of the query.
-    answerAsFront = (request, response) =>
-      forward('https')(Object.assign(request, { url: request.url?.split('?')[0] }), response)
-    taskRequests = []
-    await expectFault('warning', /nodes before 0.5.0.*cannot tell/)
-    assert.deepEqual(taskRequests, ['HEAD /'])
-    answerAsFront = answer(200, {}, 'parked')
-    await expectFault('problem', /another server answers/)
   })
 })

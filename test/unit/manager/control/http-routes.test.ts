@@ -1,9 +1,7 @@
 import { strict as assert } from 'node:assert'
-import { must } from '#base/assert.js'
 import { ensurePredefinedNetworks } from '#manager/allocator/initial-networks.js'
 import { httpConfig, type HttpConfig } from '#model/http/http-settings.js'
 import type { PortConfig, ServiceSpec } from '#model/service.js'
-import { testNode } from '#test/support/cluster/manager-loops.js'
 import { issueCertificate } from '#test/support/http/issue-certificate.js'
 import {
   cluster,
@@ -49,16 +47,11 @@ async function swarm() {
 }
 
 describe('the control API with HTTP routes', () => {
-  it('takes trusted-proxy-only once all nodes know it, and then admits no older manager', async () => {
-    const { control, store, update, configure } = await swarm()
-    const description = { ...must(testNode('old').description, 'it has one'), engineVersion: '0.4.0' }
-    await store.update((tx) => tx.create('node', testNode('old', { description })))
+  it('warns of trusted-proxy-only without a trusted proxy, and of its loss', async () => {
+    const { control, update, configure } = await swarm()
     await control.createService(routed('web', 'a.test=80'))
     const closed = routed('web', 'a.test=80 trusted-proxy-only')
-    await refused('conflict', 'trusted-proxy-only needs skep 0.5.0 on all nodes: first upgrade old', update(closed))
-    await store.update((tx) => tx.remove('node', 'old'))
     assert.match(JSON.stringify(await update(closed)), /admits nobody, because the swarm trusts no proxy/)
-    assert.equal((await control.getCluster()).managerReleaseMin, '0.5.0')
     await configure({ trustedProxies: ['192.0.2.0/24'] })
     assert.doesNotMatch(JSON.stringify(await update(closed)), /admits nobody/)
     assert.match(

@@ -175,21 +175,18 @@ describe('a task with paths of its host', () => {
         assert.match(String(swarm.nodesOf('web')), states['n3'] === 'empty' ? /^n2$/ : /^n[23]$/)
       })
 
-    it('does not stop for a node that is silent, hangs or is too old to ask', async () => {
+    it('does not stop for a node that is silent', async () => {
       await swarm.startOnFirst('web', [ini])
-      swarm.silent.add('n2')
-      await swarm.setRelease('n3', '0.4.0')
+      for (const id of ['n2', 'n3']) swarm.silent.add(id)
       await swarm.setAvailability('n1', 'drain')
       assert.match(swarm.held(), /n2 has not said whether it has that/)
-      await swarm.setAvailability('n2', 'pause')
-      assert.match(swarm.held(), /the older skepd of n3 cannot check. Upgrade n3/)
       assert.deepEqual(swarm.nodesOf('web'), ['n1'])
     })
 
-    it("goes to an older node with the system's paths", async () => {
+    it("goes to a silent node with the system's paths", async () => {
       swarm.give('/var/run/docker.sock', { n1: 'file' })
       await swarm.startOnFirst('proxy', [bindMount('/var/run/docker.sock')])
-      await swarm.setRelease('n3', '0.4.0')
+      swarm.silent.add('n3')
       await swarm.setAvailability('n1', 'drain')
       assert.deepEqual(swarm.nodesOf('proxy'), ['n3'])
     })
@@ -231,18 +228,6 @@ describe('a task with paths of its host', () => {
     await swarm.setState('n1', 'down')
     await swarm.settle()
     assert.deepEqual(swarm.nodesOf('web'), [])
-  })
-
-  it('tries older nodes as a new replica, and when its own node is down', async () => {
-    await swarm.startOnFirst('web', [ini])
-    for (const id of ['n2', 'n3']) await swarm.setRelease(id, '0.4.0')
-    await swarm.put('web', [ini], replicas(3))
-    assert.deepEqual(swarm.nodesOf('web'), ['n1', 'n2', 'n3'])
-    await swarm.startOnFirst('single', [ini])
-    swarm.manager.agent.silent.add('n1')
-    await swarm.setState('n1', 'down')
-    await swarm.settle()
-    assert.match(String(swarm.nodesOf('single')), /^n[23]$/)
   })
 
   describe('in a stack with the defaults, when its node is down', () => {

@@ -153,8 +153,6 @@ describe('turning a directory into a volume', () => {
     await assert.rejects(start('/srv/db', 'taken'), /has a volume taken already/)
     await swarm.put('export', [dumps], replicas(2))
     await assert.rejects(start(), /export has 2 replicas.*Scale it to 1, or constrain it to n1/)
-    await swarm.setRelease('n1', '0.4.0')
-    await assert.rejects(start(), /n1 runs an older skepd/)
     assert.deepEqual(swarm.moves, [])
   })
 

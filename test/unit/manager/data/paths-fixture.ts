@@ -131,13 +131,6 @@ export class PathsFixture implements AsyncDisposable {
     await this.manager.setNode(id, (node) => ({ ...node, status: { ...node.status, state } }))
   }
 
-  async setRelease(id: string, engineVersion: string): Promise<void> {
-    await this.manager.setNode(id, (node) => ({
-      ...node,
-      description: { ...must(node.description, 'it has one'), engineVersion },
-    }))
-  }
-
   async replaceLeader(): Promise<void> {
     await this.manager.stop()
     this.manager.start()

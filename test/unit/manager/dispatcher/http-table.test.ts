@@ -7,7 +7,6 @@ import type { ServiceId } from '#model/ids.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import { settle } from '#test/support/clocks/manual-clock.js'
-import { setTestMaintenance } from '#test/support/cluster/maintenance.js'
 import { httpNetworkRow } from '#test/support/networks/network-rows.js'
 import { containerSpec, service, serviceSpec, task, taskSpec } from '#test/support/cluster/objects.js'
 import { dispatcherFixture, Reader } from './fixture.js'
@@ -43,14 +42,9 @@ describe("the table of the HTTP proxies' network", () => {
       status: { ...task('x').status, state: TaskState.running },
     })
   /** A node's own tables. `read` applies the messages that have arrived, and returns their number. */
-  const follow = async (id: string, engineVersion?: string) => {
+  const follow = async (id: string) => {
     const agent = fixture.agent(id)
     await agent.register()
-    if (engineVersion !== undefined)
-      await fixture.store.update((tx) => {
-        const node = must(tx.get('node', id), 'the node is there')
-        tx.update('node', { ...node, description: { ...must(node.description, 'it has registered'), engineVersion } })
-      })
     const { sessionId } = agent
     const { handlers } = fixture.dispatcher
     const reader = new Reader(handlers.networks({ sessionId, neededPeersOnly: true }, agent.call()))
@@ -105,22 +99,6 @@ describe("the table of the HTTP proxies' network", () => {
       await read()
       assert.deepEqual([isDrained('n1'), isDrained('n2')], [availability === 'drain' || undefined, undefined])
     }
-  })
-
-  it('gives a node without maintenance pages no serving task during a maintenance', async () => {
-    await setRoutes('app.test=80')
-    await createNetwork()
-    await assignTask('n2')
-    const nodes = [await follow('n1', '0.4.0'), await follow('n2')]
-    const serving = async () => {
-      for (const { read } of nodes) await read()
-      return nodes.map(({ tables }) => tables.http?.endpoints.get('t1')?.serving)
-    }
-    assert.deepEqual(await serving(), [true, true])
-    await setTestMaintenance(fixture.store, 'shop', true)
-    assert.deepEqual(await serving(), [false, true])
-    await setTestMaintenance(fixture.store, 'shop', false)
-    assert.deepEqual(await serving(), [true, true])
   })
 
   it('names the own port of a task while its service has a newer container with another port', async () => {

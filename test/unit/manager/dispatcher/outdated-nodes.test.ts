@@ -6,13 +6,13 @@ import { description, dispatcherFixture, Reader } from './fixture.js'
 describe('a node that is too old for the swarm', () => {
   it('gets no session, is a problem, and is down only once it stops asking', async () => {
     const { dispatcher, agent, store, clock } = await dispatcherFixture(['n1'])
-    const request = { description: { ...description, engineVersion: '0.3.0' }, sessionId: '', advertiseAddress: '' }
+    const request = { description: { ...description, engineVersion: '0.4.0' }, sessionId: '', advertiseAddress: '' }
     const readState = (): string | undefined => store.view().get('node', 'n1')?.status.state
     for (let attempt = 0; attempt < 4; attempt++) {
       const session = new Reader(dispatcher.handlers.session(request, agent('n1').call()))
       assert.deepEqual(await session.takeAll(), [])
       assert.equal(kindOf(session.failure), 'forbidden')
-      assert.match(messageOf(session.failure), /runs skep 0.3.0, but .*: install skep 0.4.0 there, and then/)
+      assert.match(messageOf(session.failure), /runs skep 0.4.0, but .*: install skep 0.5.0 there, and then/)
       await clock.advance(30_000)
       assert.equal(readState(), 'disconnected')
     }
@@ -32,7 +32,7 @@ describe('a node that is too old for the swarm', () => {
 
   it('stays down if it returns after its tasks were replaced, so that no new task waits for them', async () => {
     const { dispatcher, agent, store, clock } = await dispatcherFixture(['n1'])
-    const request = { description: { ...description, engineVersion: '0.3.0' }, sessionId: '', advertiseAddress: '' }
+    const request = { description: { ...description, engineVersion: '0.4.0' }, sessionId: '', advertiseAddress: '' }
     const readProblems = (): string[] =>
       faultsBetweenHosts(store.view().list('node'), new Map()).map(({ code }) => code)
     await agent('n1').register()

@@ -107,18 +107,6 @@ describe('the state of routes and certificates', () => {
     assert.equal(statuses()[0]?.Error, undefined)
   })
 
-  it('names an older node that joins later, for all routes of a service with trusted-proxy-only', async () => {
-    await swarm.setConfig({ trustedProxies: ['192.0.2.0/24'] })
-    await swarm.route('web', 'a.internal=80 trusted-proxy-only, b.internal=80')
-    await swarm.route('other', 'c.internal=80')
-    await addNode('old', { hostname: 'old', engineVersion: '0.4.0' })
-    const error = 'the route option trusted-proxy-only needs skep 0.5.0 on all nodes: first upgrade old'
-    assert.deepEqual(
-      statuses().map((status) => status.Error),
-      [error, error, undefined],
-    )
-  })
-
   it('names the staging switch for a test certificate, and for a real one that is not renewed', async () => {
     await swarm.setConfig({ acmeStaging: true })
     await swarm.route('web', 'real.com=80, test.com=80')

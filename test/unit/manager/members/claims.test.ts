@@ -122,19 +122,4 @@ describe('a task that claims to be the primary beside another', () => {
     await db.setStatus(first, { state: 'down' })
     assert.deepEqual([db.served, db.task(2).status.primaryClaim], [2, 2])
   })
-
-  it('goes by the last report of a node of 0.4.0, as long as that node answers', async () => {
-    await db.manager.setNode(first, (node) => ({
-      ...node,
-      description: { ...node.description!, engineVersion: '0.4.0' },
-    }))
-    db.answerMs = 3_600_000
-    await claim(2)
-    await db.manager.pass(12_000, 200)
-    assert.equal(db.served, 1)
-    db.silent.add(first)
-    await claim(3)
-    await db.manager.pass(1_000)
-    assert.equal(db.served, 3)
-  })
 })

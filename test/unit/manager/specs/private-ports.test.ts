@@ -15,7 +15,7 @@ import { TaskState } from '#model/task-state.js'
 import { testNode } from '#test/support/cluster/manager-loops.js'
 import { cluster } from '#test/support/cluster/objects.js'
 import { refused } from '../control/fixture.js'
-import { admin, changes, ci, refusalOf, specOf, startTeam } from './access/team.js'
+import { admin, changes, ci, specOf, startTeam } from './access/team.js'
 
 const json = (PublishedPort: number, TargetPort = PublishedPort) => ({ PublishedPort, TargetPort })
 const withPorts = (Ports: object[], labels: Record<string, string> = {}, name = 'web'): ServiceSpec =>
@@ -28,22 +28,22 @@ const portsIn = (text: string): PortConfig[] => parsePrivatePorts(text, '')
 
 async function start() {
   const team = await startTeam()
-  const { control, store } = team
-  const setNode = (id: string, role: 'manager' | 'worker', engineVersion: string, addresses = ['10.1.1.1']) =>
+  const { control, store, clock, ids } = team
+  const setNode = (id: string, role: 'manager' | 'worker', addresses = ['10.1.1.1']) =>
     store.update((tx) => {
       const { description, spec, ...rest } = testNode(id)
       assert(description)
       const node = {
         ...rest,
         spec: { ...spec, role },
-        description: { ...description, engineVersion, hostAddresses: { addresses } },
+        description: { ...description, hostAddresses: { addresses } },
       }
       const present = tx.get('node', id)
       if (present) tx.update('node', { ...present, ...node })
       else tx.create('node', node)
     })
   await store.update((tx) => tx.create('cluster', cluster()))
-  await setNode('m1', 'manager', '0.5.0')
+  await setNode('m1', 'manager')
   const service = (name = 'web'): Service => store.view().byName('service', `app_${name}`) ?? assert.fail(name)
   const deployAs = async (actor: Actor, ...services: ServiceSpec[]): Promise<string> => {
     const applied = await control.apply(changes({ stack: 'app', services }), undefined, actor)
@@ -58,6 +58,18 @@ async function start() {
     deploy: (...services: ServiceSpec[]) => deployAs(admin, ...services),
     ports: (name?: string) => shown(service(name).spec.endpoint?.ports),
     faults: () => privatePortFaults(store.view()).map(({ message, remedy }) => `${message} ${remedy ?? ''}`),
+    /** Adds the labels without the admission, which would open their ports at once. */
+    storePending(name: string, labels: Record<string, string>): Promise<unknown> {
+      const { spec, ...rest } = service(name)
+      return store.update((tx) =>
+        tx.update('service', { ...rest, spec: { ...spec, labels: { ...spec.labels, ...labels } } }),
+      )
+    },
+    async openPending(): Promise<void> {
+      await using loop = pendingPortsLoop({ store, clock, ids, rng: seededRng(1), log: nullLogger })
+      loop.start()
+      await clock.advance(1_000)
+    },
     /** An update by a client that knows only Docker's fields. */
     asDocker(ports?: object[]) {
       const spec = serviceSpec.toJson(service().spec)
@@ -139,59 +151,38 @@ describe('private ports in the managers', () => {
     assert.throws(() => space.allocate(a, portsIn('0.0.0.0:80:80'), []), /already in use/)
   })
 
-  it('stay out of the spec beside an older manager, and open after its upgrade if they have their grants', async () => {
-    const { store, clock, ids, deploy, deployAs, ports, setNode, faults, grant, revoke } = await start()
-    await using loop = pendingPortsLoop({ store, clock, ids, rng: seededRng(1), log: nullLogger })
-    loop.start()
-    await setNode('m2', 'manager', '0.4.0')
-    await deploy(withPorts([json(80), json(5432)]))
-    const warning = await deploy(withPorts([json(80), json(5432)], { [privatePortsLabel]: '127.0.0.1:5432:5432' }))
-    assert.match(warning, /127.0.0.1:5432\/tcp of app_web is closed. It opens once .* upgrade m2/)
-    assert.match(await refusalOf(deployAs(ci, asking('127.0.0.1:22:22', 'b'))), /--port 22/)
-    await grant('app', '--port 22')
-    await deployAs(ci, asking('127.0.0.1:22:22', 'b'))
-    await revoke('app', '--port 22')
-    await clock.advance(0)
+  it('open if they were stored beside a manager of 0.4.0, and have their grants', async () => {
+    const { deploy, deployAs, ports, faults, storePending, openPending } = await start()
+    await deploy(withPorts([json(80)]))
+    await deployAs(ci, withPorts([], {}, 'b'))
+    await storePending('web', { [pendingPortsLabel]: '127.0.0.1:5432:5432' })
+    await storePending('b', { [pendingPortsLabel]: '127.0.0.1:22:22' })
     assert.deepEqual([ports(), ports('b'), faults().length], [['80/tcp'], [], 2])
-    assert.notEqual(store.view().list('cluster')[0]?.managerReleaseMin, '0.5.0')
-    await setNode('m2', 'manager', '0.5.0')
-    await clock.advance(1_000)
+    await openPending()
     assert.deepEqual([ports(), ports('b')], [['80/tcp', '127.0.0.1:5432/tcp'], []])
     assert.match(faults().join('\n'), /^The private port 127.0.0.1:22\/tcp of app_b is closed. Deploy[^\n]*$/)
-    assert.equal(store.view().list('cluster')[0]?.managerReleaseMin, '0.5.0')
   })
 
-  it('keep a site at 0.0.0.0 open beside older managers and on older agents, and keep the PROXY protocol', async () => {
-    const { store, clock, ids, deploy, ports, setNode, faults, service, asDocker } = await start()
-    await using loop = pendingPortsLoop({ store, clock, ids, rng: seededRng(1), log: nullLogger })
-    loop.start()
-    await setNode('m2', 'manager', '0.4.0')
+  it('replace the stand-ins of a stored site at 0.0.0.0, and keep the PROXY protocol', async () => {
+    const { deploy, ports, faults, service, storePending, openPending } = await start()
     await deploy(withPorts([json(80), json(81)]))
     const proxy = 'skep.ingress.proxy-protocol.90'
-    const asked = withPorts([json(80), json(81)], {
+    await storePending('web', {
       [pendingPortsLabel]: '0.0.0.0:80:80, [::]:80:80, 0.0.0.0:81:81, 127.0.0.1:90:90',
       'io.skep.pending-proxy-protocol.90': 'v2',
     })
-    const warning = await deploy(asked)
-    assert.match(warning, /had port 81\/tcp open to all/)
-    assert.match(warning, /0.0.0.0:80\/tcp.* is open over IPv4 and IPv6 alike.* upgrade m2/)
-    await asDocker()
-    assert.deepEqual([ports(), service().spec.labels[proxy]], [['80/tcp', '81/tcp'], undefined])
     assert.match(faults().join('\n'), /^The private port 127.0.0.1:90\/tcp of app_web is closed[^\n]*$/)
-    await setNode('m2', 'manager', '0.5.0')
-    await clock.advance(1_000)
+    await openPending()
     assert.deepEqual(ports(), ['0.0.0.0:80/tcp', '[::]:80/tcp', '0.0.0.0:81/tcp', '127.0.0.1:90/tcp'])
     assert.equal(service().spec.labels[proxy], 'v2')
     const sent = toSentPorts(service().spec.endpoint?.ports ?? []).ports
     assert.deepEqual(shown(sent.filter(({ publishedPort }) => publishedPort !== 0)), ['80/tcp', '81/tcp'])
   })
 
-  it('warn of older nodes and of an address that no node has, until that changes', async () => {
+  it('warn of an address that no node has, until that changes', async () => {
     const { deploy, setNode, faults } = await start()
     assert.match(await deploy(asking('100.64.0.1:1:1, 127.0.0.2:2:2')), /^Port 100.64.0.1:1\/tcp .* no node has/)
-    await setNode('w1', 'worker', '0.4.0', ['100.64.0.1'])
-    assert.match(faults().join('\n'), /^The private port .* is closed on w1. It needs skep 0.5.0[^\n]*$/)
-    await setNode('w1', 'worker', '0.5.0', ['100.64.0.1'])
+    await setNode('w1', 'worker', ['100.64.0.1'])
     assert.deepEqual(faults(), [])
   })
 

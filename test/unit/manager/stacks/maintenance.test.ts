@@ -6,7 +6,6 @@ import type { Actor } from '#model/access/actor.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { pageBytesMax, type MaintenanceChange } from '#model/stacks/stack-maintenance.js'
-import { testNode } from '#test/support/cluster/manager-loops.js'
 import { refused } from '../control/fixture.js'
 import { admin, changes, ci, specOf, startTeam } from '../specs/access/team.js'
 
@@ -85,19 +84,6 @@ describe('the maintenance of a stack', () => {
       await refused('invalid', '--retry-after must be', set({ rules: { ...rules, retryAfterSeconds } }))
     await refused('invalid', 'at most 32768 bytes', set({ rules, page: Buffer.alloc(pageBytesMax + 1) }))
     assert.equal(store.view().index, index)
-  })
-
-  it('needs 0.5.0 on the managers, and warns of an older worker', async () => {
-    const { store, set } = await startApp()
-    const { spec, description, ...rest } = testNode('old')
-    const old = { ...rest, description: { ...description!, engineVersion: '0.4.0' } }
-    await store.update((tx) => tx.create('node', { ...old, spec: { ...spec, role: 'manager' } }))
-    await refused('conflict', 'a maintenance page needs skep 0.5.0 on all managers', set({ rules }))
-    await store.update((tx) => tx.update('node', { ...tx.get('node', 'old')!, spec: { ...spec, role: 'worker' } }))
-    await set({ rules })
-    const [finding] = maintenanceFindings(store.view())
-    assert.equal(finding?.Level, 'warning')
-    assert.match(finding.Message, /all visitors get a plain 503 from .*old/)
   })
 
   it('can be ended after a deployment has removed the last route', async () => {

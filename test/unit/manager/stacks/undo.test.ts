@@ -92,17 +92,6 @@ describe('a failed deployment of a stack with the defaults', () => {
       assert.deepEqual([shop.outcomes(), shop.images(), shop.reason()], [left, ['worker:2'], reason])
     })
 
-  it('asks no node of 0.4.0, and stays', async () => {
-    await using shop = await startWithDefaults()
-    for (const id of ['n1', 'n2'])
-      await shop.manager.setNode(id, (node) => ({
-        ...node,
-        ...(node.description && { description: { ...node.description, engineVersion: '0.4.0' } }),
-      }))
-    await shop.deploy({ services: [web('bad', { labels: { 'skep.snapshot': 'off' } }), worker('worker:2')] })
-    assert.deepEqual([shop.outcomes(), shop.nodes.asked], [left, []])
-  })
-
   it('leaves a service that runs on its data, which may still write when it stops', async () => {
     await using shop = await startWithDefaults()
     await shop.deploy({ services: [web('web:2'), worker('bad')] })

@@ -7,23 +7,17 @@ import { waitForMaintenance } from '#model/stacks/maintenance-check.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
 import { testNode } from '#test/support/cluster/manager-loops.js'
 
-function nodeOf(name: string, state: NodeState = 'ready', engineVersion = '0.5.0'): Node {
+function nodeOf(name: string, state: NodeState = 'ready'): Node {
   const { description, status, ...rest } = testNode(name)
   return {
     ...rest,
     status: { ...status, state },
-    description: { ...description, hostname: name, engineVersion },
+    description: { ...description, hostname: name },
   } as Node
 }
 
 describe('the wait for a maintenance page', () => {
-  const nodes = [
-    nodeOf('away', 'down'),
-    nodeOf('good'),
-    nodeOf('mute'),
-    nodeOf('old', 'ready', '0.4.0'),
-    nodeOf('taken'),
-  ]
+  const nodes = [nodeOf('away', 'down'), nodeOf('good'), nodeOf('mute'), nodeOf('taken')]
   const askNode: AskNode = async (id) => {
     if (id === 'mute') throw unavailable('no session')
     return questions.maintenance.answer.encode(id === 'taken' ? 'no-proxy' : 'served')
@@ -35,10 +29,6 @@ describe('the wait for a maintenance page', () => {
   }
 
   it('names each node that does not serve it, with the cause', async () => {
-    assert.deepEqual(await listMissing('sha256:1'), ['away down', 'mute unconfirmed', 'old outdated', 'taken no-proxy'])
-  })
-
-  it('does not name an older node when nothing is left to serve', async () => {
-    assert.deepEqual(await listMissing(''), ['away down', 'mute unconfirmed', 'taken no-proxy'])
+    assert.deepEqual(await listMissing('sha256:1'), ['away down', 'mute unconfirmed', 'taken no-proxy'])
   })
 })

@@ -193,17 +193,14 @@ describe('the snapshot before a revision', () => {
     assert.deepEqual([shop.versions(), revision.snapshot?.state], ['2', 'kept'])
   })
 
-  it('refuses a change without a plan if a node of 0.4.0 has the data', async () => {
+  it('refuses a change without a plan if a node with the data is down', async () => {
     await using world = await startWorld(first)
     for (const id of world.nodes.keys())
-      await world.manager.setNode(id, (node) => ({
-        ...node,
-        ...(node.description && { description: { ...node.description, engineVersion: '0.4.0' } }),
-      }))
-    await assert.rejects(world.update(withData('db', 'db:2')), /needs a snapshot of its data, but node \S+ needs skep/)
+      await world.manager.setNode(id, (node) => ({ ...node, status: { ...node.status, state: 'down' } }))
+    await assert.rejects(world.update(withData('db', 'db:2')), /needs a snapshot of its data, but node \S+ is down/)
     assert.deepEqual(world.outcomes(), ['1 deploy completed'])
     assert.equal((await world.deployPlan(upgrade)).snapshot?.extent, 'none')
-    assert.deepEqual([world.asked, world.running('db')], [[], ['db:2']])
+    assert.equal(world.asked.length, 0)
   })
 
   it('is partial if a node finds a network share', async () => {

@@ -4,7 +4,6 @@ import { alertLoop } from '#manager/monitoring/alerts/alert-loop.js'
 import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import { fullText } from '#manager/monitoring/alerts/text.js'
 import { dueReportsMax } from '#manager/monitoring/alerts/report-queue.js'
-import { setManagerRelease } from '../../history/fixture.js'
 import { specOf, volume } from '../../specs/access/team.js'
 import { member, request } from '../../stacks/fixture.js'
 import { admin, digest, following, startFollowing, update } from '../../stacks/following-fixture.js'
@@ -205,15 +204,5 @@ describe('messages about deployments', () => {
       [shop.store.view().count('deploymentReport'), shop.store.view().get('deploymentReport', '0')],
       [dueReportsMax, undefined],
     )
-  })
-
-  it('need 0.5.0 on all managers, and keep older ones out from then on', async () => {
-    await using shop = await startFollowing()
-    const spec = { name: 'team', url: 'https://chat.test', isHeartbeat: false, deployments: { stacks: ['shop'] } }
-    await setManagerRelease(shop.store, '0.4.0')
-    await assert.rejects(shop.control.addAlertChannel(spec), /needs skep 0\.5\.0 on all managers/)
-    await setManagerRelease(shop.store, '0.5.0')
-    await shop.control.addAlertChannel(spec)
-    assert.equal(shop.store.view().list('cluster')[0]?.managerReleaseMin, '0.5.0')
   })
 })

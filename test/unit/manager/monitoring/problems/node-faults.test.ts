@@ -43,15 +43,14 @@ describe('the comparison of hosts', () => {
     assert.ok(all.some((one) => one.startsWith('problem mtu: The MTU is 9000 on a, but 1500 on b.')))
   })
 
-  it("gives the command for different MTUs, and names the nodes that the swarm's setting waits for", () => {
-    const remedies = (release: string, mtu?: number): unknown[] => {
-      const nodes = [{ ...node('a'), description: { engineVersion: release } } as Node, node('b')]
+  it("gives the command for different MTUs, unless the swarm's setting makes them equal", () => {
+    const remedies = (mtu?: number): unknown[] => {
+      const nodes = [node('a'), node('b')]
       const answers = new Map([answer('a', 0, 9000), answer('b', 0)])
       return faultsBetweenHosts(nodes, answers, { ...defaultDataPath, mtu }).map(({ remedy }) => remedy)
     }
-    assert.deepEqual(remedies('0.5.0'), ['Run "skep swarm update --data-path-mtu 1500" on a manager.'])
-    assert.deepEqual(remedies('0.5.0', 1500), [])
-    assert.deepEqual(remedies('0.4.0', 1500), ['Run "skep swarm upgrade".'])
+    assert.deepEqual(remedies(), ['Run "skep swarm update --data-path-mtu 1500" on a manager.'])
+    assert.deepEqual(remedies(1500), [])
   })
 
   it('advises encryption for a node that only tunnels reach, and only warns if its tasks need nothing else', () => {

@@ -180,16 +180,16 @@ describe('a node that joins a swarm', () => {
       })
     for (const token of [authority.tokens.manager, authority.tokens.worker]) {
       await assert.rejects(joinAs(token), { kind: 'conflict', message: /^this node runs skep 0.1.0, but/ })
-      await assert.rejects(joinAs(token, '0.3.0'), { message: /runs skep 0.3.0, but .*: install skep 0.4.0 there/ })
+      await assert.rejects(joinAs(token, '0.4.0'), { message: /runs skep 0.4.0, but .*: install skep 0.5.0 there/ })
     }
     assert.equal(authority.store.view().count('node'), 1)
-    await joinAs(authority.tokens.manager, '0.4.0')
-    await authority.change((cluster) => ({ ...cluster, managerReleaseMin: '0.5.0' }))
-    await assert.rejects(joinAs(authority.tokens.manager, '0.4.0'), {
+    await joinAs(authority.tokens.manager, '0.5.0')
+    await authority.change((cluster) => ({ ...cluster, managerReleaseMin: '0.6.0' }))
+    await assert.rejects(joinAs(authority.tokens.manager, '0.5.0'), {
       kind: 'conflict',
-      message: /this node runs skep 0.4.0 and cannot be a manager, because the swarm uses features of 0.5.0/,
+      message: /this node runs skep 0.5.0 and cannot be a manager, because the swarm uses features of 0.6.0/,
     })
-    await joinAs(authority.tokens.worker, '0.4.0')
+    await joinAs(authority.tokens.worker, '0.5.0')
     await authority.join(authority.tokens.manager)
   })
 
