@@ -12,7 +12,7 @@
 #   npm run bench -- users                              requests with a user's key against --tlsverify
 #   npm run bench -- dead-host                          from a pulled cable until the lost replica runs again
 #   npm run bench -- failover                           writes to db:5432 after the primary's host dies, beside a client that asks all members
-#   npm run bench -- new-primary --peer 0.4.0           skep's share of a failover: from a new primary's check until clients reach it
+#   npm run bench -- new-primary --peer 0.5.0           skep's share of a failover: from a new primary's check until clients reach it
 #   npm run bench -- swarm-pull                         an image from a registry to five nodes
 #   npm run bench -- rollout --peer docker              from a build to running on three nodes, beside Docker with a registry
 #   npm run bench -- stack --peer docker                20 services on three hosts: the first deployment, and an update of all
@@ -24,17 +24,17 @@
 #   npm run bench -- http-routes http-changes           a new route beside 1,000 names; requests lost while the swarm changes
 #   npm run bench -- wake --peer docker                 from a sleeping service to its first answer, beside a scale from 0 to 1
 #   npm run bench -- autoscale idle-services            the replicas for a fivefold load; the CPU for sleeping services and schedules
-#   npm run bench -- at-rest --peer 0.3.0               the leader's writes, CPU and memory with 200 healthy services
+#   npm run bench -- at-rest --peer 0.5.0               the leader's writes, CPU and memory with 200 healthy services
 #   npm run bench -- dashboard                          its size, drawing 5,000 tasks, memory over ten minutes of updates
 #   npm run bench -- move                               a move of a volume, beside rsync itself
 #   npm run bench -- migrate                            the pause of a stack and of a project that move from Docker, beside its three parts
 #   npm run bench -- hosts                              node add over ssh: three hosts beside one
-#   npm run bench -- standby --peer 0.3.0               the freeze and the bytes of a standby copy's round, on ext4 and btrfs
+#   npm run bench -- standby --peer 0.5.0               the freeze and the bytes of a standby copy's round, on ext4 and btrfs
 #   npm run bench -- backup                             the pause for a backup on xfs, btrfs and ext4
 #   npm run bench -- stack-backup backup-memory         backup now and restore of 2 GB beside restic; memory at ten times the files
 #   npm run bench -- fork --without xfs,btrfs           PostgreSQL's pause for a snapshot; a fork beside cp -a and a start
 #   npm run bench -- --peer docker                      compared with the dockerd on the PATH, or else the distribution's
-#   npm run bench -- thousand scale --peer 0.3.0        compared with that release, built from the git history
+#   npm run bench -- thousand scale --peer 0.5.0        compared with that release, built from the git history
 #   npm run bench -- build pull --peer buildah          compared with buildah, if it is installed
 #   npm run bench -- writes --peer etcd                 replicated writes beside etcd's
 #   npm run bench -- run --peer podman                  compared with podman, if it is installed

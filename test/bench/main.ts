@@ -1,6 +1,6 @@
 /**
  * Runs benches and prints their figures as a table, then as one line of JSON. See `scripts/bench.sh`.
- *     npm run bench -- [BENCH]... [--peer docker|buildah|podman|etcd|0.2.0|0.3.0|0.4.0] [--peer nomad] [--peer kubernetes]
+ *     npm run bench -- [BENCH]... [--peer docker|buildah|podman|etcd|0.2.0|0.3.0|0.4.0|0.5.0] [--peer nomad] [--peer kubernetes]
  *       [--compose PROGRAM] [--scale 0.2]
  *       [--project FOLDER[:FILE]]... [--image ARCHIVE]... [--registry FOLDER] [--managers 3] [--nodes 100,1000]
  *       [--tasks 1000,10000] [--replicas 1000] [--networks] [--ports] [--without STEP,...]

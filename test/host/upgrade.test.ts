@@ -25,7 +25,7 @@ echo "$QUERY_STRING" >> /data/lines && sync /data/lines && printf 'Content-Type:
 END
 chmod +x cgi-bin/add && exec httpd -f -p 80`
 
-describe('an upgrade of two hosts from 0.4.0, under a writer', function () {
+describe('an upgrade of two hosts from 0.5.0, under a writer', function () {
   superviseGuests(this)
   let laptop: Laptop
   const acknowledged: string[] = []
@@ -48,7 +48,7 @@ describe('an upgrade of two hosts from 0.4.0, under a writer', function () {
   }
 
   before(async () => {
-    const earlier = `--package=${await earlierPackage('0.4.0')}`
+    const earlier = `--package=${await earlierPackage('0.5.0')}`
     await startBare()
     laptop = new Laptop([first, second], 'https')
     await laptop.skep('swarm', 'init', earlier, ...guestInitFlags, 'ssh://root@skep1')
@@ -72,7 +72,7 @@ describe('an upgrade of two hosts from 0.4.0, under a writer', function () {
       ...(await onBoth((guest) => findProcess(guest, 'hello_web'))),
       await findProcess(second, 'journal'),
     ]
-    assert.equal(await listReleases(), '0.4.0\n0.4.0')
+    assert.equal(await listReleases(), '0.5.0\n0.5.0')
     const processes = await listProcesses()
     const passphrase = join(laptop.folder, 'passphrase')
     writeFileSync(passphrase, 'a long passphrase')

@@ -48,23 +48,28 @@ describe('a package that is older than the installed one', () => {
     folder = mkdtempSync(join(tmpdir(), 'package-downgrade-'))
     for (const name of ['updates', 'info']) mkdirSync(root(`var/lib/dpkg/${name}`), { recursive: true })
     write(root('var/lib/dpkg/status'), '')
-    await assertInstalls('0.5.0')
+    await assertInstalls('0.6.0')
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
   it('is installed on a host that is no manager', () => assertInstalls('0.3.0'))
 
   it('is installed on a manager as far back as its swarm can go', async () => {
-    record('0.4.0\nskep 0.5.0\n')
-    await assertRefused('0.3.0', /its swarm needs 0\.4\.0 or later/)
-    await assertInstalls('0.4.0')
+    record('0.5.0\nskep 0.6.0\n')
+    await assertRefused('0.4.0', /its swarm needs 0\.5\.0 or later/)
+    await assertInstalls('0.5.0')
   })
 
-  it('is refused once the swarm has used a later feature, although its own script agrees', async () => {
+  it('is refused if the swarm has used a later feature, although its own script agrees', async () => {
     record('0.5.0\na maintenance page\n')
     await assertRefused('0.4.0', /skep 0\.4\.0 cannot be installed: .* needs 0\.5\.0 .* used a maintenance page/)
     await assertInstalls('0.5.0')
     await assertInstalls('0.10.0')
+  })
+
+  it('is refused as 0.5.0 once the swarm has used a feature of 0.6.0', async () => {
+    record('0.6.0\na new feature\n')
+    await assertRefused('0.5.0', /skep 0\.5\.0 cannot be installed: .* needs 0\.6\.0 .* used a new feature/)
   })
 
   it('refuses itself in place of a later release', async () => {

@@ -12,16 +12,16 @@ import { skipBecause } from '../../support/skip.js'
 import { runShell } from '../../support/data/tree-facts.js'
 import { allWell } from '../../lab/faults.js'
 
-describe('copies of a volume on btrfs, while its nodes are upgraded from 0.4.0', function () {
+describe('copies of a volume on btrfs, while its nodes are upgraded from 0.5.0', function () {
   this.timeout(300_000)
   let lab: Lab
   let writes = 0
 
   before(async function () {
-    if (!isInHistory('0.4.0')) skipBecause(this, 'the upgrade from 0.4.0 needs the git history: git fetch --unshallow')
+    if (!isInHistory('0.5.0')) skipBecause(this, 'the upgrade from 0.5.0 needs the git history: git fetch --unshallow')
     this.timeout(600_000)
     const disk = { fileSystem: 'btrfs' } as const
-    lab = await startSwarm({ hosts: 2, managers: 1, disks: [disk, disk], daemon: await earlierDaemon('0.4.0') })
+    lab = await startSwarm({ hosts: 2, managers: 1, disks: [disk, disk], daemon: await earlierDaemon('0.5.0') })
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)

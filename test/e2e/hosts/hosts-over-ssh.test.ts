@@ -29,15 +29,14 @@ describe('bare hosts, managed over ssh', function () {
   let newer: string
   /** What `swarm init` has printed. */
   let created: string
-  /** The command that installs the previous package on a host. */
 
   before(async function () {
     const sshd = backupToolOrSkip(this, 'sshd')
     if (!existsSync('/usr/bin/apt-get')) skipWithout(this, 'apt-get', 'use Debian or Ubuntu')
-    if (!isInHistory('0.4.0')) skipBecause(this, 'the upgrade from 0.4.0 needs the git history: git fetch --unshallow')
+    if (!isInHistory('0.5.0')) skipBecause(this, 'the upgrade from 0.5.0 needs the git history: git fetch --unshallow')
     lab = await Lab.create({ hosts: 4 })
     ssh = await SshHosts.create(lab, sshd)
-    older = `--package=${await ssh.makePackage(`the "old" one's $(file).deb`, '0.4.0', await earlierDaemon('0.4.0'))}`
+    older = `--package=${await ssh.makePackage(`the "old" one's $(file).deb`, '0.5.0', await earlierDaemon('0.5.0'))}`
     newer = `--package=${await ssh.makePackage('new.deb', currentRelease, builtDaemon)}`
   })
   afterEach(async function () {
@@ -248,7 +247,7 @@ describe('bare hosts, managed over ssh', function () {
     const backups = readdirSync(join(lab.outside.folder, 'skep-config/backups'))
     assert.deepEqual(
       backups.map((name) => name.split('-')[1]),
-      ['0.4.0', '0.4.0'],
+      ['0.5.0', '0.5.0'],
     )
   })
 
@@ -259,7 +258,7 @@ describe('bare hosts, managed over ssh', function () {
 
   it('leaves an upgraded swarm alone, and refuses an older package', async () => {
     assert.doesNotMatch(await laptop(0, 'swarm', 'upgrade', newer), /Backed up|installing/)
-    assert.match(await laptop(1, 'swarm', 'upgrade', older), /h1: it runs skep \S+, which is newer than 0.4.0/)
+    assert.match(await laptop(1, 'swarm', 'upgrade', older), /h1: it runs skep \S+, which is newer than 0.5.0/)
   })
 
   it('changes no host for a package that skips a release', async () => {

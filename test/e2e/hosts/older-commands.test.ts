@@ -9,6 +9,7 @@ import { earlierCommand, isInHistory, type EarlierRelease } from '../../support/
 import { skipBecause } from '../../support/skip.js'
 import { runLine } from '../../unit/cli/support/run-line.js'
 
+const releases = ['0.3.0', '0.4.0', '0.5.0'] as const
 const deploy = 'stack deploy --resolve-image never -c - pg'
 const file = (keys: string, image = 'db:1'): string => `services: {db: {image: "${image}", ${keys}}}`
 const ofCluster = 'x-cluster: true, x-traffic-check: {tcp: 5432, primary: true}'
@@ -22,8 +23,7 @@ describe('the real commands of earlier releases, against a service with later se
   before(async function () {
     if (!isInHistory('0.3.0')) skipBecause(this, 'the earlier commands need the git history: git fetch --unshallow')
     this.timeout(600_000)
-    await earlierCommand('0.3.0')
-    await earlierCommand('0.4.0')
+    for (const release of releases) await earlierCommand(release)
   })
   beforeEach(async () => {
     home = mkdtempSync(join(tmpdir(), 'older-commands-'))
@@ -92,7 +92,7 @@ describe('the real commands of earlier releases, against a service with later se
     await assertWorks('0.4.0', 'service rollback -d pg_db')
     assert.doesNotMatch(trafficCheck(), /replica/)
     await runCurrent(deploy, file(withReplica))
-    for (const release of ['0.3.0', '0.4.0'] as const) {
+    for (const release of releases) {
       await assertWorks(release, `service update -d --env-add BY=${release} pg_db`)
       assert.deepEqual(spec().task.container?.env, [`BY=${release}`])
       assert.match(trafficCheck(), /replica/)
@@ -107,5 +107,8 @@ describe('the real commands of earlier releases, against a service with later se
       Object.keys(spec().labels).filter((label) => label.startsWith('skep.')),
       [],
     )
+    await runCurrent(deploy, file(withReplica))
+    assert.doesNotMatch(await assertWorks('0.5.0', deploy, file('')), /keeps/)
+    assert.equal(trafficCheck(), '')
   })
 })

@@ -13,7 +13,7 @@ import { eventually } from '../../support/eventually.js'
 import { skipBecause } from '../../support/skip.js'
 
 /** Each test goes on with the swarm of the one before. */
-describe('a stack on two managers and a worker that are upgraded from 0.4.0', function () {
+describe('a stack on two managers and a worker that are upgraded from 0.5.0', function () {
   this.timeout(180_000)
   let lab: Lab
   let first: LabHost
@@ -22,9 +22,9 @@ describe('a stack on two managers and a worker that are upgraded from 0.4.0', fu
   let failures: FailedUpdates
 
   before(async function () {
-    if (!isInHistory('0.4.0')) skipBecause(this, 'the upgrade from 0.4.0 needs the git history: git fetch --unshallow')
+    if (!isInHistory('0.5.0')) skipBecause(this, 'the upgrade from 0.5.0 needs the git history: git fetch --unshallow')
     this.timeout(600_000)
-    lab = await startSwarm({ hosts: 3, managers: 2, flags: ['--alert-delay=1s'], daemon: await earlierDaemon('0.4.0') })
+    lab = await startSwarm({ hosts: 3, managers: 2, flags: ['--alert-delay=1s'], daemon: await earlierDaemon('0.5.0') })
     first = await leaderOf(lab, lab.host(1))
     second = lab.host(first === lab.host(1) ? 2 : 1)
     writeFileSync(
@@ -100,7 +100,7 @@ secrets: {key: {file: ./key}}
     await failures.provoke(second, lab.host(3), 'reported')
     await failures.provoke(second, second, 'new')
     for (const host of [first, second]) await failures.assertToldBy(host)
-    await second.downgrade(await earlierDaemon('0.4.0'))
+    await second.downgrade(await earlierDaemon('0.5.0'))
     await allWell(second, 60_000)
     await second.upgrade()
     await allWell(second, 60_000)
@@ -111,7 +111,7 @@ secrets: {key: {file: ./key}}
     await first.upgrade()
     await allWell(second, 60_000)
     assert.deepEqual([await taskIds(), await causes()], before)
-    assert.match(await events(second, 'type=node'), /version.old=0\.4\.0/)
+    assert.match(await events(second, 'type=node'), /version.old=0\.5\.0/)
   })
 
   it('tells the failures of both releases after the upgrade, and resolves their alerts', async () => {

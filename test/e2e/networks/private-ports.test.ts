@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { allWell } from '../../lab/faults.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { printLogs, startSwarm } from '../../lab/swarm.js'
@@ -9,16 +10,16 @@ import { earlierDaemon, isInHistory } from '../../support/releases/earlier-relea
 import { skipBecause } from '../../support/skip.js'
 import { ask, loadNetworkImages } from './network-support.js'
 
-describe('private ports, while a swarm is upgraded from 0.4.0', function () {
+describe('private ports, while a swarm is upgraded from 0.5.0', function () {
   this.timeout(180_000)
   let lab: Lab
   let manager: LabHost
   let worker: LabHost
 
   before(async function () {
-    if (!isInHistory('0.4.0')) skipBecause(this, 'the upgrade from 0.4.0 needs the git history: git fetch --unshallow')
+    if (!isInHistory('0.5.0')) skipBecause(this, 'the upgrade from 0.5.0 needs the git history: git fetch --unshallow')
     this.timeout(600_000)
-    lab = await startSwarm({ hosts: 2, managers: 1, daemon: await earlierDaemon('0.4.0') })
+    lab = await startSwarm({ hosts: 2, managers: 1, daemon: await earlierDaemon('0.5.0') })
     ;[manager, worker] = [lab.host(1), lab.host(2)]
     await loadNetworkImages(lab)
   })
@@ -73,42 +74,38 @@ describe('private ports, while a swarm is upgraded from 0.4.0', function () {
       assert.deepEqual(found, [loopback, ipv4, ipv6])
       return true
     })
-  /** The port at `0.0.0.0` is a public site, which only upgraded nodes keep to IPv4. */
-  const servesSite = async (host: LabHost, overIpv6: boolean): Promise<void> => {
-    const answers = (address: string): Promise<string> => ask(lab.outside.netns, address, 443, undefined, 500)
-    await eventually(`the site on ${host.name}`, async () => {
+  /** The port at `0.0.0.0` is a public site, in IPv4 only. */
+  const servesSite = (host: LabHost): Promise<unknown> =>
+    eventually(`the site on ${host.name}`, async () => {
+      const answers = (address: string): Promise<string> => ask(lab.outside.netns, address, 443, undefined, 500)
       const found = await Promise.all([host.ipv4, host.ipv6].map(answers))
       assert.deepEqual(
         found.map((text) => text.includes('asked by')),
-        [true, overIpv6],
+        [true, false],
       )
       return true
     })
-  }
-  const isReported = (text: RegExp): Promise<unknown> =>
-    eventually(`doctor says ${text.source}`, async () => text.test((await manager.trySkep('doctor')).stdout))
-
-  it('stay closed under an older leader, with a warning', async () => {
-    assert.match(await deploy('8080:80', '--detach=false'), /WARNING: The private port .* of db_web is closed/)
-    for (const host of lab.hosts) await reaches(host, [8080], [8080], [8080])
-    for (const host of lab.hosts) await servesSite(host, true)
-  })
-
-  it('open after the upgrade of the manager, but not on the older worker', async () => {
-    await manager.upgrade()
+  const assertPortsAsDeployed = async (): Promise<void> => {
     await reaches(manager, [5432, 8080], [8080, 9000], [8080])
-    await reaches(worker, [8080], [8080], [8080])
-    await servesSite(manager, false)
-    await servesSite(worker, true)
-    assert.match(await manager.skep('service', 'inspect', 'db_web'), /"skep.ingress.proxy-protocol.5433": "v2"/)
-    await isReported(new RegExp(`of db_web is closed on ${worker.name}`))
+    await reaches(worker, [5432, 8080], [8080, 9000, 9001], [8080])
+    for (const host of lab.hosts) await servesSite(host)
+  }
+
+  it('open under the older leader', async () => {
+    assert.doesNotMatch(await deploy('8080:80', '--detach=false'), /is closed/)
+    await assertPortsAsDeployed()
   })
 
-  it("open on the upgraded worker, and stay private through Docker's client", async () => {
-    await worker.upgrade()
-    await reaches(worker, [5432, 8080], [8080, 9000], [8080])
-    await servesSite(worker, false)
-    await isReported(/service update --force db_web/)
+  it('stay as they are through the upgrade of each node', async () => {
+    for (const host of [manager, worker]) {
+      await host.upgrade()
+      await allWell(manager, 60_000)
+      await assertPortsAsDeployed()
+    }
+    assert.match(await manager.skep('service', 'inspect', 'db_web'), /"skep.ingress.proxy-protocol.5433": "v2"/)
+  })
+
+  it("stay private through Docker's client", async () => {
     await manager.docker('service', 'update', '-d', '--force', '--publish-add', '7000:80', 'db_web')
     await reaches(worker, [5432, 7000, 8080], [7000, 8080, 9000, 9001], [7000, 8080])
     assert.match(await manager.skep('service', 'ps', 'db_web'), new RegExp(`9001->80/tcp allow=${lab.outside.ipv4}/32`))
