@@ -9,7 +9,7 @@ import { atLeast } from '../versions.js'
 import type { ApiDeps } from '../backends.js'
 import { encodeInspect, encodeSummary } from './encode.js'
 import { withIdentity, withManifestIdentities } from './identity.js'
-import { registryLookupHandler } from './registry-lookup.js'
+import { limitLookUp, registryLookupHandler } from './registry-lookup.js'
 import { recordLookUp } from './look-ups.js'
 import { withOtherManagersImages } from './manager-images.js'
 import { platformParameter, platformParameters } from './platform.js'
@@ -162,7 +162,8 @@ function imageHandlers(deps: Deps) {
   const distribution: Handler = async (exchange) => {
     const name = exchange.param('name')
     try {
-      exchange.json(200, await images.distribution(name, registryAccess(exchange.headers), exchange.signal))
+      using limit = limitLookUp(clock, name, exchange.signal)
+      exchange.json(200, await images.distribution(name, registryAccess(exchange.headers), limit.signal))
     } finally {
       recordLookUp(exchange.connection, name, clock.monotonicMs())
     }

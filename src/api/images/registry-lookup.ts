@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events'
-import { invalid } from '#base/errors.js'
+import { TimeLimit } from '#base/clock.js'
+import { invalid, unavailable } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { AskedImage, FoundImage } from '#model/engine-api/image.js'
 import { architecturesOf } from '#model/images/platform.js'
@@ -14,6 +15,15 @@ const lookUpsAtOnce = 4
 const comparedDigestsMax = 8
 const digestPattern = /^sha256:[0-9a-f]{64}$/
 
+/** A pull is patient with a registry that accepts connections and never answers. A person waits for a look-up. */
+const lookUpTimeoutMs = 30_000
+
+/** Ends a look-up of the image that takes too long. */
+export function limitLookUp(clock: ApiDeps['clock'], image: string, signal: AbortSignal): TimeLimit {
+  const explain = (): Error => unavailable(`the registry of ${image} has not answered for ${lookUpTimeoutMs / 1000} s`)
+  return new TimeLimit(clock, lookUpTimeoutMs, explain, signal)
+}
+
 const askedImage = shape<AskedImage>({ Name: text, Auth: text, Known: listOf(text) })
 const lookUpBody = shape<{ Images?: AskedImage[] }>({ Images: listOf(askedImage) })
 
@@ -21,7 +31,7 @@ const lookUpBody = shape<{ Images?: AskedImage[] }>({ Images: listOf(askedImage)
  * Not in Docker's API: `GET /distribution` for all images of a deployment. The answer has null for each image that its
  * registry did not give.
  */
-export function registryLookupHandler({ images, swarm }: Pick<ApiDeps, 'images' | 'swarm'>): Handler {
+export function registryLookupHandler({ images, swarm, clock }: Pick<ApiDeps, 'images' | 'swarm' | 'clock'>): Handler {
   return async (exchange) => {
     const { Images: asked = [] } = await exchange.readJson(lookUpBody)
     if (asked.length > deployedServicesMax)
@@ -33,14 +43,15 @@ export function registryLookupHandler({ images, swarm }: Pick<ApiDeps, 'images' 
     let architectures: Promise<string[]> | undefined
     const lookUp = async ({ Name: name = '', Auth: auth, Known: known = [] }: AskedImage): Promise<FoundImage> => {
       const access = registryAccess({ ...headers, 'x-registry-auth': auth })
-      const image = await images.distribution(name, access, signal)
+      using limit = limitLookUp(clock, name, signal)
+      const image = await images.distribution(name, access, limit.signal)
       const digest = image.Descriptor?.digest ?? ''
       const same: string[] = []
       for (const other of known
         .filter((one) => one !== digest && digestPattern.test(one))
         .slice(0, comparedDigestsMax)) {
         architectures ??= swarm.control().listNodes().then(architecturesOf)
-        if (await images.hasSameImages(`${name}@${digest}`, other, await architectures, access, signal))
+        if (await images.hasSameImages(`${name}@${digest}`, other, await architectures, access, limit.signal))
           same.push(other)
       }
       return { ...image, ...(same.length > 0 && { SameAs: same }) }
