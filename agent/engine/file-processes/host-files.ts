@@ -101,6 +101,14 @@ export class HostFiles implements UserFiles, VolumeFiles {
     return this.run({ path: folder }, 'fillEmpty', folder, part, source)
   }
 
+  followImage(folder: string, source: string | undefined, imageId: string): ReturnType<VolumeFiles['followImage']> {
+    return this.run({ path: folder }, 'followImage', folder, source, imageId)
+  }
+
+  holdsOnlyOtherImage(folder: string, imageId: string): Promise<boolean> {
+    return this.run({ path: folder }, 'holdsOnlyOtherImage', folder, imageId)
+  }
+
   handOver(folder: string, order: HandOver): Promise<void> {
     return this.run({ path: folder }, 'handOver', folder, order)
   }

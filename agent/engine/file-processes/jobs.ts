@@ -62,6 +62,10 @@ export const fileJobs = {
   folderBytes: (approach: Approach, folder: string) => volumeFilesHere.folderBytes(enter(folder, approach)),
   fillEmpty: (approach: Approach, folder: string, part: string, source: string) =>
     volumeFilesHere.fillEmpty(enter(folder, approach), part, source),
+  followImage: (approach: Approach, folder: string, source: string | undefined, imageId: string) =>
+    volumeFilesHere.followImage(enter(folder, approach), source, imageId),
+  holdsOnlyOtherImage: (approach: Approach, folder: string, imageId: string) =>
+    volumeFilesHere.holdsOnlyOtherImage(enter(folder, approach), imageId),
   handOver: (approach: Approach, folder: string, order: HandOver) =>
     volumeFilesHere.handOver(enter(folder, approach), order),
   removeTree: (approach: Approach, folder: string) => volumeFilesHere.removeTree(enter(folder, approach)),

@@ -1,6 +1,7 @@
 import { rm, rmdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { makeDataFolder } from './capture/subvolumes.js'
+import { imageFilesRecord } from './image-files.js'
 import type { VolumeContents, VolumeContentsDeps } from './volume-contents.js'
 import type { VolumeRecord } from './volume-record.js'
 import { stampsFile } from './volume-stamps.js'
@@ -45,7 +46,8 @@ export class AbsentVolumes {
   async removeRemains(name: string): Promise<void> {
     const folder = this.deps.folderOf(name)
     if (!(await this.deps.contents.hasVanished(name))) return
-    await rm(join(dirname(folder), stampsFile), { force: true }).catch(() => undefined)
+    for (const file of [stampsFile, imageFilesRecord])
+      await rm(join(dirname(folder), file), { force: true }).catch(() => undefined)
     for (const path of [folder, dirname(folder)]) await rmdir(path).catch(() => undefined)
   }
 }

@@ -19,7 +19,7 @@ import { errnoOf } from '#base/errors.js'
 import { makeNode, NodeKind, unpackDevice } from '../kernel/mknod.js'
 import { openPathOnly } from '../kernel/files.js'
 import { getXattr, listXattrs, overlayXattrPrefix, setXattr } from '../kernel/xattr.js'
-import { withPathBelow, inFolder, pathInFolder } from './folder-bytes.js'
+import { ignoreVanished, withPathBelow, inFolder, pathInFolder } from './folder-bytes.js'
 
 const slash = Buffer.from('/')
 
@@ -28,12 +28,15 @@ const slash = Buffer.from('/')
  * devices and extended attributes, and gives the target the source's attributes. Links are copied, not followed. Others
  * may write to the target: existing files stay, and its directories are kept open, so that links have no effect. If the
  * copy fails, its files are removed, but not the files of others, or the directories that contain them.
+ *
+ * With `only`, it copies these relative paths, with one character for each byte, also into directories that exist. Those
+ * keep their attributes.
  */
-export async function copyTree(source: string, target: string): Promise<void> {
+export async function copyTree(source: string, target: string, only?: ReadonlySet<string>): Promise<void> {
   const root = await open(target, constants.O_RDONLY | constants.O_DIRECTORY)
-  const copy: Copy = { root, made: [], linked: new Map() }
+  const copy: Copy = { root, made: [], linked: new Map(), only }
   try {
-    await copyFolder(copy, Buffer.from(source), root, [], await lstat(source, { bigint: true }))
+    await copyFolder(copy, Buffer.from(source), root, [], only ? undefined : await lstat(source, { bigint: true }))
   } catch (thrown) {
     await removeMade(copy)
     throw thrown
@@ -70,6 +73,7 @@ interface Copy {
   made: Made[]
   /** The first copied name of a file with several, by its inode. */
   linked: Map<string, readonly Buffer[]>
+  only: ReadonlySet<string> | undefined
 }
 
 interface Made {
@@ -101,14 +105,17 @@ async function copyFolder(
   source: Buffer,
   target: FileHandle,
   at: readonly Buffer[],
-  stat: BigIntStats,
+  stat: BigIntStats | undefined,
 ): Promise<void> {
   for (const name of await readdir(source, 'buffer')) {
+    if (copy.only?.has([...at, name].map((part) => part.toString('latin1')).join('/')) === false) continue
     const from = Buffer.concat([source, slash, name])
     const to = pathInFolder(target, name)
     const entry = await lstat(from, { bigint: true })
     await createIfMissing(async () => {
       if (!entry.isDirectory()) return copyEntry(copy, from, to, [...at, name], entry)
+      if (copy.only && (await ignoreVanished(lstat(to), undefined))?.isDirectory())
+        return inFolder(to, (folder) => copyFolder(copy, from, folder, [...at, name], undefined))
       await mkdir(to)
       await inFolder(to, async (folder) => {
         recordCreated(copy, [...at, name], await folder.stat({ bigint: true }))
@@ -116,6 +123,7 @@ async function copyFolder(
       })
     })
   }
+  if (!stat) return
   await takeAttributes(target, stat)
   copyXattrs(source, pathInFolder(target, Buffer.from('.')))
 }

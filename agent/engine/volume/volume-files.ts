@@ -5,6 +5,7 @@ import { mount, unmountAll, type MountRequest } from '../kernel/mount.js'
 import { copyIntoEmpty } from './copy-tree.js'
 import { folderBytes } from './folder-bytes.js'
 import { handOver, type HandOver } from './hand-over.js'
+import { followImage, holdsOnlyOtherImage, type FollowResult } from './image-files.js'
 
 export interface FolderState {
   /** Differs for another directory at the same path. It has no device number, which may change with a boot. */
@@ -31,6 +32,9 @@ export interface VolumeFiles {
    * `part` in it. Does nothing if that is not empty. Throws `ELOOP` or `ENOTDIR` if there is a link in `part`.
    */
   fillEmpty(folder: string, part: string, source: string): Promise<void>
+  /** See `followImage`. */
+  followImage(folder: string, source: string | undefined, imageId: string): Promise<FollowResult>
+  holdsOnlyOtherImage(folder: string, imageId: string): Promise<boolean>
   /** Makes a part of a volume, and gives it an owner. */
   handOver(folder: string, order: HandOver): Promise<void>
   /** Removes a directory with its content. */
@@ -50,6 +54,8 @@ export const volumeFilesHere: VolumeFiles = {
     const present = await lstat(source).catch(() => undefined)
     if (present?.isDirectory()) await copyIntoEmpty(source, folder, part)
   },
+  followImage,
+  holdsOnlyOtherImage,
   handOver,
   removeTree,
 }

@@ -18,6 +18,7 @@ import { AbsentVolumes } from './absent-volumes.js'
 import { makeDataFolder } from './capture/subvolumes.js'
 import { KeptStore } from './kept/kept-store.js'
 import { RemovedVolumes } from './kept/removed-volumes.js'
+import { ImageVolumes } from './image-volumes.js'
 import { parseMountOptions } from './mount-options.js'
 import { findPlugin, ignoreIfGone } from './plugin-volumes.js'
 import { ProjectVolumes } from './project-volumes.js'
@@ -80,6 +81,7 @@ export class VolumeStore {
   readonly kept: KeptStore
   readonly removed: RemovedVolumes
   readonly project: ProjectVolumes
+  readonly ofImages: ImageVolumes
   private readonly mounts: VolumeMounts
   private readonly records: VolumeRecords
   private readonly listing: VolumeListing
@@ -126,6 +128,7 @@ export class VolumeStore {
     this.absent = new AbsentVolumes({ ...access, contents: this.contents, records: records.all })
     this.removed = new RemovedVolumes({ ...access, kept: this.kept, contents: this.contents, ids })
     this.project = new ProjectVolumes(access)
+    this.ofImages = new ImageVolumes(access)
     this.listing = new VolumeListing({ ...access, records, plugins })
     this.mounts = new VolumeMounts(this.holders, plugins, files, access.folderOf)
     this.renames = new VolumeRenames(root, store, {
@@ -458,6 +461,20 @@ export class VolumeStore {
     await this.changes.run(name, () => this.renames.run(name, { from, record }))
     // If it were emptied before its first measurement, its next backups would replace the good ones.
     if (backupSeriesLabel in labels) await this.contents.refresh(name, AbortSignal.timeout(firstMeasurementMaxMs))
+  }
+
+  /** Gives an anonymous plain volume a name, also while containers have it mounted. Throws `conflict` if that is taken. */
+  rename(name: string, newName: string, added: Record<string, string>): Promise<void> {
+    return this.changes.run(name, async () => {
+      const {
+        labels: { [anonymousLabel]: _, ...labels },
+        ...record
+      } = this.records.require(name)
+      await this.changes.run(newName, async () => {
+        this.checkUnlocked(newName)
+        await this.renames.run(newName, { from: name, record: { ...record, labels: { ...labels, ...added } } })
+      })
+    })
   }
 
   /**

@@ -71,6 +71,26 @@ export async function fillVolume(
   }
 }
 
+/** Runs `act` with the image's directory at the mount's path, as `fillVolumes` would copy it. */
+export function withImageFolder<T>(
+  context: EngineContext,
+  container: Container,
+  mount: MountRecord,
+  act: (source: string | undefined) => Promise<T>,
+): Promise<T> {
+  return container.exclusive(async () => {
+    const { id, record, isUp } = container
+    const users = !isUp && hasHostOwners(context, mount) ? plannedUsers(context, record) : undefined
+    using namespace = users ? await createUserNamespace(users, context.paths.execRoot) : undefined
+    const rootfs = await context.rootfs.mount(id, namespace)
+    try {
+      return await act(folderInImage(rootfs, mount))
+    } finally {
+      if (!isUp) context.rootfs.unmount(id)
+    }
+  })
+}
+
 function folderInImage(rootfs: string, { destination }: MountRecord): string | undefined {
   const path = resolveInRoot(rootfs, destination)
   return lstatSync(path, { throwIfNoEntry: false })?.isDirectory() ? path : undefined

@@ -1,0 +1,171 @@
+/*
+ * Keeps the files that an image has put into a volume in step with later images, so that code such as `node_modules` does
+ * not go stale. Once a program has changed or removed one of these files, all of them are its data, and stay as they are.
+ * Files that a program has added always stay.
+ */
+import { constants, lstatSync, readdirSync, readlinkSync, type BigIntStats } from 'node:fs'
+import { open, readFile, rmdir, unlink } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { errnoOf } from '#base/errors.js'
+import { writeFileAtomic } from '#sys/atomic-file.js'
+import { copyTree } from './copy-tree.js'
+import { ignoreVanished, withPathBelow } from './folder-bytes.js'
+import { syncFileSystem } from '../kernel/files.js'
+
+/** Beside a volume's directory. A volume that arrives without it is recognized by its files. */
+export const imageFilesRecord = 'image-files.json'
+
+/** A larger directory counts as data. */
+const entriesMax = 500_000
+
+/**
+ * `look` is what a copy keeps, and a write changes: the kind, the size and the time. `origin` tells the files of two layers
+ * apart, which may look the same. Paths are relative, with one character for each byte.
+ */
+type Entry = [path: string, look: string, origin: string]
+
+interface ImageFiles {
+  imageId: string
+  /** Each directory comes before its content. */
+  entries: Entry[]
+  /** Set while the files are replaced. They are then in any state, and no program has seen them. */
+  isChanging?: true
+}
+
+/** `kept` means that the image has other files than the one before, and that the program has changed these. */
+export type FollowResult = 'same' | 'replaced' | 'kept'
+
+const directory = 'directory'
+const hasFiles = (entries: readonly Entry[]): boolean => entries.some(([, look]) => look !== directory)
+
+/** Whether `followImage` has finished for this image. */
+export async function hasFollowed(folder: string, imageId: string): Promise<boolean> {
+  const known = await readRecord(folder)
+  return known?.imageId === imageId && !known.isChanging
+}
+
+/** Whether the volume has the files of an image other than this one, and nothing that a program has written. */
+export async function holdsOnlyOtherImage(folder: string, imageId: string): Promise<boolean> {
+  const known = await readRecord(folder)
+  if (!known || known.imageId === imageId || !hasFiles(known.entries) || !isUntouched(folder, known.entries))
+    return false
+  const owned = new Set(known.entries.map(([path]) => path))
+  const folders = known.entries.flatMap(([path, look]) => (look === directory ? `${path}/` : []))
+  return ['', ...folders].every((prefix) =>
+    readdirSync(pathIn(folder, prefix), 'latin1').every((name) => owned.has(prefix + name)),
+  )
+}
+
+/** `source` is the image's directory, if it has one. After an interruption, the next call repairs the volume. */
+export async function followImage(folder: string, source: string | undefined, imageId: string): Promise<FollowResult> {
+  const known = await readRecord(folder)
+  const old = known?.entries ?? []
+  const next = source === undefined ? [] : listEntries(source)
+  const save = (record: Omit<ImageFiles, 'imageId'>): Promise<void> =>
+    writeFileAtomic(recordPathOf(folder), JSON.stringify({ imageId, ...record }))
+  const isChanging = known?.isChanging === true
+  const differs = hasFiles(old) && hasFiles(next) && JSON.stringify(old) !== JSON.stringify(next)
+  if (!isChanging && !(differs && isUntouched(folder, old))) {
+    const isOfImage = hasFiles(next) && isUntouched(folder, next)
+    await save({ entries: isOfImage ? next : old })
+    return differs && !isOfImage ? 'kept' : 'same'
+  }
+
+  const owned = new Set(old.map(([path]) => path))
+  const entries = withoutTaken(folder, next, owned)
+  const [before, after] = [old, entries].map((some) => new Set(isChanging ? [] : some.map(identify)))
+  const obsolete = old.filter((entry) => !after?.has(identify(entry)))
+  const missing = entries.filter((entry) => !before?.has(identify(entry)))
+  await save({ entries: [...old, ...missing], isChanging: true })
+  await removeEntries(folder, obsolete)
+  if (source !== undefined) await copyTree(source, folder, withParents(missing))
+  await syncFileSystem(folder)
+  await save({ entries })
+  return 'replaced'
+}
+
+const identify = (entry: Entry): string => entry.join('\0')
+const recordPathOf = (folder: string): string => join(dirname(folder), imageFilesRecord)
+const pathIn = (root: string, path: string): Buffer =>
+  Buffer.concat([Buffer.from(`${root}/`), Buffer.from(path, 'latin1')])
+
+async function readRecord(folder: string): Promise<ImageFiles | undefined> {
+  const text = await ignoreVanished(readFile(recordPathOf(folder), 'utf8'), undefined)
+  try {
+    const record = JSON.parse(text ?? '') as ImageFiles
+    return Array.isArray(record.entries) ? record : undefined
+  } catch {
+    return undefined
+  }
+}
+
+function listEntries(source: string): Entry[] {
+  const entries: Entry[] = []
+  const folders = ['']
+  for (const prefix of folders)
+    for (const name of readdirSync(pathIn(source, prefix), 'latin1').sort()) {
+      const path = prefix + name
+      const stat = lstatSync(pathIn(source, path), { bigint: true })
+      if (entries.length >= entriesMax) return []
+      if (stat.isDirectory()) folders.push(`${path}/`)
+      // A socket is not copied.
+      if (!stat.isSocket())
+        entries.push([path, describe(pathIn(source, path), stat), stat.isDirectory() ? '' : String(stat.ctimeNs)])
+    }
+  return entries
+}
+
+/** Owners and modes are left out, because entrypoints set them at each start. Some copies keep only milliseconds. */
+function describe(path: Buffer, stat: BigIntStats): string {
+  if (stat.isDirectory()) return directory
+  if (stat.isSymbolicLink()) return `link ${readlinkSync(path, 'latin1')}`
+  return stat.isFile() ? `file ${stat.size} ${(stat.mtimeNs + 1_000n) / 1_000_000n}` : 'node'
+}
+
+/** Undefined if nothing is there. */
+function findLook(folder: string, path: string): string | undefined {
+  try {
+    return describe(pathIn(folder, path), lstatSync(pathIn(folder, path), { bigint: true }))
+  } catch (thrown) {
+    if (['ENOENT', 'ENOTDIR', 'ELOOP'].includes(errnoOf(thrown) ?? '')) return undefined
+    throw thrown
+  }
+}
+
+function isUntouched(folder: string, entries: readonly Entry[]): boolean {
+  return entries.every(([path, look]) => findLook(folder, path) === look)
+}
+
+/** Leaves out the entries in whose place the program has put something, and all below them. */
+function withoutTaken(folder: string, entries: readonly Entry[], owned: ReadonlySet<string>): Entry[] {
+  const taken = new Set<string>()
+  for (const [path, look] of entries) {
+    const present = owned.has(path) ? undefined : findLook(folder, path)
+    const isShared = present === directory && look === directory
+    if (taken.has(dirname(path)) || (present !== undefined && !isShared)) taken.add(path)
+  }
+  return entries.filter(([path]) => !taken.has(path))
+}
+
+function withParents(entries: readonly Entry[]): Set<string> {
+  const paths = new Set<string>()
+  for (let [path] of entries) for (; path !== '.' && !paths.has(path); path = dirname(path)) paths.add(path)
+  return paths
+}
+
+/** Other containers may use the volume meanwhile, so no link is followed. A directory with added files stays. */
+async function removeEntries(folder: string, entries: readonly Entry[]): Promise<void> {
+  const root = await open(folder, constants.O_RDONLY | constants.O_DIRECTORY)
+  try {
+    for (const [path, look] of entries.toReversed()) {
+      const names = path.split('/').map((name) => Buffer.from(name, 'latin1'))
+      await ignoreVanished(withPathBelow(root, names, look === directory ? rmdir : unlink), undefined).catch(
+        (thrown: unknown) => {
+          if (!['ENOTEMPTY', 'EISDIR'].includes(errnoOf(thrown) ?? '')) throw thrown
+        },
+      )
+    }
+  } finally {
+    await root.close()
+  }
+}
