@@ -59,6 +59,7 @@ import type { BuildLogs } from './sources/build-logs.js'
 import type { GitHost } from './sources/git-host.js'
 import { sourceLoop } from './sources/source-loop.js'
 import { stackOutcomeLoop } from './stacks/outcome-loop.js'
+import { volumeAdoptionLoop } from './stacks/volume-adoption-loop.js'
 import type { LoopDeps } from './store/store-loop.js'
 import { randomKeyWorkFactor, takeBackup } from './swarm-backup/take-backup.js'
 import { externalSigner } from './trust/ca/external-ca.js'
@@ -148,6 +149,7 @@ export function leaderLoops({
     roleManagerLoop(orchestration, raft),
     allocatorLoop({ ...orchestration, networkPlugins }, released),
     volumeLoop(asking),
+    volumeAdoptionLoop(orchestration),
     directoryRecorderLoop(orchestration),
     locationRecorderLoop(orchestration),
     locationCheckerLoop(asking),

@@ -118,6 +118,7 @@ export class ContainerController implements Controller {
 
   update(task: Task): void {
     this.task = task
+    this.data.update(task)
     this.leaveLostNetworks().catch((err: unknown) =>
       this.deps.log.warn('cannot disconnect a task whose address another one has now', { task: task.id, err }),
     )
@@ -144,7 +145,7 @@ export class ContainerController implements Controller {
     await this.ensureProofs(signal)
     signal.throwIfAborted()
     const request = containerRequest(this.task, this.deps.node(), network, files, volumes)
-    this.data.resolveMounts(this.task, request.HostConfig.Mounts ?? [])
+    await this.data.resolveMounts(this.task, request.HostConfig.Mounts ?? [])
     try {
       const { pinnedImageId: imageId, mountedImageIds } = this
       const ids = { ...(imageId !== undefined && { imageId }), ...(mountedImageIds.size > 0 && { mountedImageIds }) }

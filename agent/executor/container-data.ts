@@ -10,6 +10,7 @@ import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { fillIn, taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
 import type { ContainerData, Task } from '#model/task.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { isAnonymousName } from '#model/stacks/takeover.js'
 import { TaskLabel } from './container-spec.js'
 import { findImageVolumes } from './image-volumes.js'
 import { hasRun } from './task-engine.js'
@@ -58,7 +59,8 @@ export class ContainerDataKeeper {
     const { [TaskLabel.serviceName]: service = 'task', [stackLabel]: stack = '' } = container.Config?.Labels ?? {}
     for (const { name, path } of hasRun(container) ? findImageVolumes(container) : [])
       await this.changes.run(async () => {
-        if (!volumes.isPlainFolder(name) || (await isEmptyFolder(volumes.folder(name)))) return
+        if (!isAnonymousName(name) || !volumes.isPlainFolder(name) || (await isEmptyFolder(volumes.folder(name))))
+          return
         // It would vanish under another container that has it, and is not removed with this one anyway.
         if ((await volumes.users()).get(name)?.some((id) => id !== container.Id)) return
         const former = { name: `${service}${path}`.replace(/[^\w.-]/g, '-'), createdMs: volumes.createdMsOf(name) }

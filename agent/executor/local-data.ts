@@ -8,6 +8,7 @@ import type { ContainerData, Task } from '#model/task.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import type { ContainerDataKeeper } from './container-data.js'
 import { TaskError, TemporaryError } from './controller.js'
+import type { DefaultVolumes } from './default-volumes.js'
 
 export interface LocalDataDeps {
   /** Why the task would lack the data of a local volume on this node. Undefined if nothing says so. */
@@ -20,6 +21,8 @@ export interface LocalDataDeps {
   carriedVolumes?: (task: Task) => { Path: string; Name: string }[]
   /** Without it, bind mounts are not examined, and the image's volumes go with the container. */
   data?: ContainerDataKeeper
+  /** Without it, anonymous volumes keep their names, and no volume follows its image. */
+  defaultVolumes?: DefaultVolumes
 }
 
 /** The steps in the life of one task that concern its data on this node. */
@@ -36,14 +39,24 @@ export class LocalData {
     if (problem !== undefined) throw new TaskError(problem)
   }
 
-  /** Throws `TemporaryError` while the task has to wait for a volume. */
+  /** The managers may have named the volumes of a task that has started. */
+  update(task: Task): void {
+    if (task.status.container === undefined) return
+    this.deps.defaultVolumes
+      ?.adopt(task)
+      .catch((err: unknown) => this.deps.log.warn('cannot name the volumes of a task', { task: task.id, err }))
+  }
+
+  /** Also readies the task's default volumes. Throws `TemporaryError` while the task has to wait for a volume. */
   async checkBeforeStart(task: Task): Promise<void> {
+    await this.deps.defaultVolumes?.adopt(task)
     const obstacle = await this.deps.volumeObstacle?.(withNodeVolumeNames(task, this.deps.node()))
     if (obstacle !== undefined) throw new TemporaryError(obstacle)
+    await this.deps.defaultVolumes?.prepareStart(task)
   }
 
   /** Changes the mounts of a new container to what this node has for them. */
-  resolveMounts(task: Task, mounts: Mount[]): void {
+  async resolveMounts(task: Task, mounts: Mount[]): Promise<void> {
     const { bindSource, carriedVolumes } = this.deps
     for (const mount of mounts)
       if (mount.Type === 'bind' && bindSource) mount.Source = bindSource(task, mount.Source ?? '')
@@ -52,6 +65,7 @@ export class LocalData {
       if (!own) mounts.push({ Type: 'volume', Source: name, Target: path })
       else if (own.Type === 'volume' && !own.Source) own.Source = name
     }
+    await this.deps.defaultVolumes?.hideOtherCode(task, mounts, this.deps.node())
   }
 
   async examine(task: Task, container: ContainerInspectResponse): Promise<ContainerData | undefined> {

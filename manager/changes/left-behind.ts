@@ -1,7 +1,5 @@
 /* A stack with the defaults keeps its data, even if its file no longer has it. */
-import { listSome } from '#base/list-some.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
-import { findUncoveredPaths, imageVolumePathsOf, keepsData } from '#model/data/task-data.js'
 import type { Service } from '#model/service.js'
 import { limited } from '#model/settings/warnings.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
@@ -12,13 +10,6 @@ import type { ReadTx } from '../store/store.js'
 /** Whether the request removes what its file no longer has without asking for `prune`, which would spare nothing. */
 export function prunesByDefault(tx: ReadTx, { stack, prune, file }: ChangeRequest): boolean {
   return !prune && file !== undefined && hasDefaults(tx, stack)
-}
-
-/** The paths at which only the image declares a volume. Such a volume is removed with its task. */
-export function listDataLostWith(tx: ReadTx, { id, spec }: Service): string[] {
-  if (!keepsData(spec)) return []
-  const targets = spec.task.container?.mounts.map(({ target }) => target) ?? []
-  return findUncoveredPaths(imageVolumePathsOf(tx.tasksByService(id)), targets)
 }
 
 /** Sentences about what the deployment has left. `before` is the store without it, and `after` with it. */
@@ -34,19 +25,11 @@ export function describeLeftBehind(before: ReadTx, after: ReadTx, request: Chang
     (name) => `the volume ${name} stays with its data, but the stack no longer uses it`,
   )
   if (!prunesByDefault(after, request)) return limited(volumes, 'volumes stay')
-  const inFile = new Set([...request.services.map(({ name }) => name), ...request.file.inactiveServices])
-  const services = next
-    .filter(({ spec }) => !inFile.has(spec.name))
-    .flatMap((service) => {
-      const [{ name }, paths] = [service.spec, listDataLostWith(after, service)]
-      if (paths.length === 0) return []
-      return `service ${name} stays although the file no longer has it, because its data at ${listSome(paths)} is in no named volume. To remove it with that data, run "skep service rm ${name}"`
-    })
   const defined = new Set([...request.secrets.map(({ name }) => name), ...(request.external ?? [])])
   const secrets = dropped(({ spec }) => spec.task.container?.secrets.map(({ name }) => name) ?? [])
     .filter((name) => !defined.has(name) && after.byName('secret', name))
     .map(
       (name) => `the secret ${name} stays although the file no longer has it, because its value may exist nowhere else`,
     )
-  return limited([...services, ...volumes, ...secrets], 'objects stay')
+  return limited([...volumes, ...secrets], 'objects stay')
 }

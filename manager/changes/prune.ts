@@ -2,10 +2,10 @@ import { messageOf } from '#base/errors.js'
 import type { AppliedChange, ChangeRequest } from '#model/stacks/change-plan.js'
 import { keptSecretError } from '#model/data/volume-backup.js'
 import { httpRoutesOf, secretsOf } from '#model/http/http-route.js'
-import type { Service, ServiceSpec } from '#model/service.js'
+import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Rights } from '#model/access/user.js'
-import { listDataLostWith, prunesByDefault } from './left-behind.js'
+import { prunesByDefault } from './left-behind.js'
 import { retireFile } from '../control/file-versions.js'
 import { checkRemovable } from '../control/files.js'
 import { removeNetwork } from '../control/networks.js'
@@ -34,10 +34,8 @@ export function recordOrigins(tx: WriteTx, request: ChangeRequest): void {
 
 /** The names of the stack's services that a request prunes. */
 export function servicesToPrune(tx: ReadTx, request: ChangeRequest): string[] {
-  const isSpared = (service: Service): boolean =>
-    request.file?.inactiveServices.includes(service.spec.name) || listDataLostWith(tx, service).length > 0
   return leftOut(tx, 'service', request)
-    .filter((service) => request.prune || !isSpared(service))
+    .filter(({ spec }) => request.prune || !request.file?.inactiveServices.includes(spec.name))
     .map(({ spec }) => spec.name)
 }
 

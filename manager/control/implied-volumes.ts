@@ -1,9 +1,7 @@
-import { withDefaultVolumes } from '#model/data/default-volumes.js'
 import type { ServiceSpec } from '#model/service.js'
-import { stackLabel } from '#model/stacks/stack.js'
 import type { ChangeDeps } from './deps.js'
 import { withInheritedVolumes } from './inherited-volumes.js'
-import { hasDefaults } from '../stacks/rules/defaults.js'
+import { withDefaultVolumes } from '../specs/defaults/volumes.js'
 
 /** Adds the volumes that a stack's file does not name. Inherited ones come first, because they already have data. */
 export async function withImpliedVolumes(
@@ -13,9 +11,5 @@ export async function withImpliedVolumes(
 ): Promise<ServiceSpec[]> {
   const inherited = await withInheritedVolumes(deps, specs)
   const view = deps.store.view()
-  return inherited.map((spec) =>
-    getsDefaults || hasDefaults(view, spec.labels[stackLabel])
-      ? withDefaultVolumes(spec, view.byName('service', spec.name)?.spec)
-      : spec,
-  )
+  return inherited.map((spec) => withDefaultVolumes(view, spec, getsDefaults))
 }

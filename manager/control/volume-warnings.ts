@@ -1,5 +1,6 @@
 import { atLargestScale } from '#model/services/autoscale.js'
 import { boundPathsOf } from '#model/data/bound-paths.js'
+import { isDefaultVolume } from '#model/data/default-volumes.js'
 import { listBoundParts } from '#model/data/directory-move.js'
 import { localVolumesOf, slotCountOf, volumeUserOf, type VolumeUser } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
@@ -45,11 +46,19 @@ export function volumeRisksOf(tx: ReadTx, service: Service): string[] {
 
 /** Only the change that gives the service three replicas with a volume each hears this. Fewer can form no useful quorum. */
 function suggestCluster({ spec, previousSpec }: Service): string[] {
-  const mayBeCluster = (one: ServiceSpec): boolean => hasVolumeEach(one) && (slotCountOf(one) ?? 0) >= 3
+  const mayBeCluster = (one: ServiceSpec): boolean =>
+    hasVolumeEach(withoutDefaultVolumes(one)) && (slotCountOf(one) ?? 0) >= 3
   if (!mayBeCluster(spec) || clusterOf(spec) || (previousSpec && mayBeCluster(previousSpec))) return []
   return [
     `the replicas of ${spec.name} have a volume each. If they form a quorum, set x-cluster: true or --cluster true, which keeps them on separate hosts and stops one at a time`,
   ]
+}
+
+/** The replicas of any image with a `VOLUME` have these, so they are no sign of a cluster. */
+function withoutDefaultVolumes(spec: ServiceSpec): ServiceSpec {
+  const { container } = spec.task
+  const mounts = container?.mounts.filter((mount) => !isDefaultVolume(spec.name, mount)) ?? []
+  return container ? { ...spec, task: { ...spec.task, container: { ...container, mounts } } } : spec
 }
 
 function warnOfNewFreshPolicy(tx: ReadTx, service: Service): string[] {

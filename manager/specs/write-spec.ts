@@ -16,6 +16,7 @@ import type { CheckContext } from './check.js'
 import { checkDatabaseWriters } from './defaults/database-writers.js'
 import { withDefaults } from './defaults/fill.js'
 import { withRevival } from './defaults/revival.js'
+import { warnOfStopFirst, withDefaultVolumes } from './defaults/volumes.js'
 import { useServiceFeatures } from './features.js'
 import { failedDigestsAfter } from './followed-images.js'
 import { findReplacedServices, releaseSuccessors, type StackFile } from './replaced-services.js'
@@ -74,7 +75,7 @@ export interface Written {
 }
 
 /**
- * Admits a spec and stores it. Outside this file, only `replaceTaskSpecs` changes a service's `spec` or `previousSpec`. A
+ * Admits a spec and stores it. Outside this file, only `replaceTaskSpecs` and `adoptVolumes` change a service's specs. A
  * spec that is not admitted throws a `StatusError` before anything is written, so the transaction can go on.
  */
 export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Written {
@@ -92,7 +93,9 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
   const isFromFile = file !== undefined
   // The other causes are steps of loops, which keep the defaults that the spec has.
   const isNewSpec = isRollback || change.cause === 'create' || change.cause === 'update'
-  const asked = isNewSpec ? withDefaults(given, { tx, id, present, isRollback, isFromFile, alongside }) : given
+  const asked = isNewSpec
+    ? withDefaults(withDefaultVolumes(tx, given), { tx, id, present, isRollback, isFromFile, alongside })
+    : given
   const admitted = admit(tx, {
     id,
     present,
@@ -165,7 +168,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
   }
   return {
     service: must(tx.get('service', id), 'a written service is there'),
-    warnings: [...ofMounts, ...ofSeal, ...admitted.warnings, ...warnings],
+    warnings: [...ofMounts, ...ofSeal, ...warnOfStopFirst(given, asked), ...admitted.warnings, ...warnings],
   }
 }
 

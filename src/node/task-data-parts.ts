@@ -1,6 +1,7 @@
 import { examinePaths } from '#agent/data/path-states.js'
 import { VolumeGuard } from '#agent/data/volume-guard.js'
 import { ContainerDataKeeper } from '#agent/executor/container-data.js'
+import { DefaultVolumes } from '#agent/executor/default-volumes.js'
 import { findTaskWrites, readLastOutput } from '#agent/executor/ended-tasks.js'
 import { mayHaveOnlyCopy, type LocalDataDeps } from '#agent/executor/local-data.js'
 import type { Worker } from '#agent/worker.js'
@@ -63,6 +64,7 @@ export class TaskDataParts implements Disposable {
       carriedVolumes: (task) =>
         findCarriedVolumes(deps.parts.db, task).filter(({ Name }) => volumes.has(Name) && !isInUse(Name)),
       data: keeper,
+      defaultVolumes: new DefaultVolumes({ engine, volumes, clock, log }),
     }
   }
 

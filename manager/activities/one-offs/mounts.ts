@@ -1,4 +1,5 @@
 import type { MountSpec } from '#model/containers/container-spec.js'
+import { isDefaultVolume } from '#model/data/default-volumes.js'
 import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { isPlaced, taskName, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
@@ -28,6 +29,8 @@ export function chooseMounts(tx: ReadTx, task: StorageUser, sharesVolumes: boole
     const storage = storageOf(task, mount)
     const writer = storage && writers.get(storage.key)
     if (!writer || (mount.type === 'bind' && mount.readOnly)) return mount
+    // As with `compose run`, the command gets the image's files there.
+    if (isDefaultVolume(task.serviceAnnotations.name, mount)) return { ...mount, source: '' }
     const result = mount.type === 'bind' ? 'read-only' : 'empty and read-only'
     warnings.push(
       `${mount.target} is ${result}, because task ${taskName(writer)} writes ${storage.title}. Scale its service to 0 first, or pass --share-volumes`,

@@ -45,7 +45,8 @@ class LocationRecorder implements LoopHandler {
     if (change.table === 'task' && change.action === 'update') {
       const { old, object: task } = change
       // Scaling down to one replica shows in the desired states of the other slots.
-      if (old.status.state !== task.status.state || old.desiredState !== task.desiredState) this.noteTask(task)
+      const isStep = old.status.state !== task.status.state || old.desiredState !== task.desiredState
+      if (isStep || localVolumeMounts(old.spec).length !== localVolumeMounts(task.spec).length) this.noteTask(task)
     } else if (change.table === 'service' && change.action === 'remove') {
       this.due.delete(change.object.id)
     } else if (change.table === 'service' && change.old && change.old.specVersion !== change.object.specVersion) {

@@ -1,3 +1,4 @@
+import { hasGivenName } from '#model/data/default-volumes.js'
 import { stackMountPrefix } from '#model/data/directory-location.js'
 import { cleanPath } from '#model/data/task-data.js'
 import type { NodeId } from '#model/ids.js'
@@ -9,8 +10,8 @@ import type { WriteTx } from '../../store/store.js'
 
 const mountsMax = 500
 
-/** Records the binds and volumes that stand for paths of the service's file, for `listPastMounts`. */
-export function recordMounts(tx: WriteTx, { spec: { name: serviceName, labels, task } }: Service): void {
+/** Records the binds and volumes that stand for paths of the service's file, and its default volumes. They outlive it. */
+export function recordMounts(tx: WriteTx, { spec: { name: serviceName, labels, task, defaults } }: Service): void {
   const stack = labels[stackLabel]
   if (stack === undefined) return
   const prefix = stackMountPrefix(stack, serviceName)
@@ -19,7 +20,9 @@ export function recordMounts(tx: WriteTx, { spec: { name: serviceName, labels, t
   for (const mount of (task.container?.mounts ?? []).slice(0, mountsMax)) {
     const target = cleanPath(mount.target)
     const [id, written] = [prefix + target, paths.get(target)]
-    if (mount.type === 'bind' ? written === undefined : mount.volume?.labels[replacedPathLabel] === undefined) continue
+    const isOfPath =
+      mount.type === 'bind' ? written !== undefined : mount.volume?.labels[replacedPathLabel] !== undefined
+    if (!isOfPath && !(defaults && hasGivenName(serviceName, mount))) continue
     const place = { source: mount.source, target, nodeId: '' as NodeId, nodeName: '', role: 'mount' as const }
     const record = { ...place, id, serviceName, stack, mount, ...(written !== undefined && { written }) }
     const known = tx.get('directoryLocation', id)

@@ -7,6 +7,7 @@ import { stackLabel } from '#model/stacks/stack.js'
 import { findMentions, strongerMention } from './mentions.js'
 import { getsRequests, roleOf } from './role.js'
 import { findSilence } from './silence.js'
+import { hasDefaultVolumes } from './volumes.js'
 import { hasDefaults } from '../../stacks/rules/defaults.js'
 import { membersOf } from '../../stacks/rules/members.js'
 import type { CheckContext } from '../check.js'
@@ -29,8 +30,13 @@ export function withDefaults(given: ServiceSpec, context: FillContext): ServiceS
   // A spec from before the defaults cannot tell Swarm's values from written ones, but the present spec can.
   const isOlder = isRollback && !given.defaults
   const echoed = isOlder && old?.defaults ? { ...withoutDefaults(old), defaults: old.defaults } : old
-  const silent = findSilence(given, isFromFile || (isRollback && !isOlder) ? undefined : echoed)
   const { isExposed, image } = { ...old?.defaults, ...given.defaults }
+  const unwritten = findSilence(given, isFromFile || (isRollback && !isOlder) ? undefined : echoed)
+  // A task takes over the default volumes of the one before it, whatever order the file asks for.
+  const overruled = (['update', 'rollback'] as const)
+    .filter((kind) => given[kind]?.order === UpdateOrder.startFirst && hasDefaultVolumes(given, image))
+    .map((kind) => `${kind}-order` as const)
+  const silent = [...unwritten, ...overruled.filter((setting) => !unwritten.includes(setting))]
   const record: DefaultsRecord = {
     silent,
     mention: findMention(given, stack, context),

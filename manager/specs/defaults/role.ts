@@ -9,6 +9,7 @@ import { mayEnd } from '#model/services/restart-policy.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { trafficCheckOf } from '#model/services/traffic.js'
+import { hasDefaultVolumes } from './volumes.js'
 import type { ReadTx } from '../../store/store.js'
 
 type Facts = Pick<DefaultsRecord, 'mention' | 'isExposed' | 'image'>
@@ -50,7 +51,7 @@ export function roleOf(tx: ReadTx, id: ServiceId, spec: ServiceSpec, facts: Fact
   return getsRequests(spec, facts) ? 'server' : 'worker'
 }
 
-/** An anonymous volume counts only where the image declares one. Elsewhere it is scratch space, as for `node_modules`. */
+/** With the volume policy `fresh`, an anonymous volume is scratch space, unless the image declares it. */
 function writesData(id: ServiceId, spec: ServiceSpec, imageVolumes: readonly string[]): boolean {
   const isScratch = (path: string): boolean =>
     spec.task.container?.mounts.some(
@@ -58,6 +59,7 @@ function writesData(id: ServiceId, spec: ServiceSpec, imageVolumes: readonly str
     ) === true
   return (
     !imageVolumes.every(isScratch) ||
+    hasDefaultVolumes(spec, undefined) ||
     dataOf(volumeUserOf({ id, spec }, 1)).some(
       ({ kind, source, readOnly }) => !readOnly && kind !== 'anonymous' && !(kind === 'path' && isSystemPath(source)),
     )

@@ -1,4 +1,3 @@
-import { withDefaultVolumes } from '#model/data/default-volumes.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { isPinnedForm } from '#model/images/pinned-digest.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -42,9 +41,9 @@ export async function completeSpec(
   const mayHaveDefaults = stored ? stored.spec.defaults !== undefined : stackLabel in spec.labels
   const needsTraits = reader && !intent.isRollback && (intent.hasDefaults ?? mayHaveDefaults)
   const completed = needsTraits ? await withImageTraits(spec, stored?.spec, reader) : spec
-  // The leader adds these volumes, so their paths need no warning.
-  const mounted = intent.hasDefaults ? withDefaultVolumes(completed, stored?.spec) : spec
-  const uncovered = reader ? await imageVolumeWarnings(deps, reader, mounted, stored, wasUntold) : []
+  // With the defaults, the leader names these volumes.
+  const getsVolumes = intent.hasDefaults ?? stored?.spec.defaults !== undefined
+  const uncovered = reader && !getsVolumes ? await imageVolumeWarnings(deps, reader, spec, stored, wasUntold) : []
   // A new service without mounts has no data yet, and no mount that misses the image's volume.
   const isOrdinary = !stored && spec.task.container?.mounts.length === 0
   return {

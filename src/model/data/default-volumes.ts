@@ -1,66 +1,79 @@
 /*
- * Compose hands the volume of an image's `VOLUME` on to the next container, but each task gets a new one. So the defaults of
- * `skep deploy` give it a name where its data is clearly meant to last.
+ * Compose hands a container's anonymous volumes, and those of its image's `VOLUME`s, on to the next container. In a stack
+ * of `skep deploy`, each of them is a named volume: a default volume. Its name follows from the service, the path and the
+ * slot alone, so the leader and the nodes find it without asking each other.
  */
 import { mountSpec, type MountSpec } from '../containers/container-spec.js'
-import { UpdateOrder, type ServiceSpec } from '../service.js'
-import { atLargestScale } from '../services/autoscale.js'
+import type { TaskSpec } from '../service.js'
 import { stackLabel } from '../stacks/stack.js'
-import { isDatabaseRoot, runsDatabaseServer } from './databases.js'
-import { isLocalVolumeMount, slotCountOf } from './local-volumes.js'
-import { cleanPath, findUncoveredPaths, keepsData } from './task-data.js'
+import { cleanPath } from './task-data.js'
 
-const mountsOf = (spec: ServiceSpec | undefined): readonly MountSpec[] => spec?.task.container?.mounts ?? []
-const isWithin = (path: string, parent: string): boolean => `${cleanPath(path)}/`.startsWith(`${cleanPath(parent)}/`)
-const nameVolume = ({ name }: ServiceSpec, path: string): string => `${name}${path}`.replaceAll(/[^\w.-]/g, '-')
+/** The slot in the name that all replicas of a service mount. */
+export const eachSlot = '{{.Task.Slot}}'
 
-/** Adds the mounts to a spec from a stack's file. `present` is the spec that the service has, unless it is new. */
-export function withDefaultVolumes(spec: ServiceSpec, present: ServiceSpec | undefined): ServiceSpec {
-  const { container } = spec.task
-  const image = spec.defaults?.image ?? present?.defaults?.image
-  // Replicas would share the volume.
-  if (!container || !image || !keepsData(spec) || (slotCountOf(atLargestScale(spec)) ?? Infinity) > 1) return spec
+/** With the name of a service and a slot, a copy of the stack can still keep the volume's name. */
+const pathLengthMax = 64
 
-  const isServer = runsDatabaseServer(spec, image)
-  const needsName = (path: string): boolean => {
-    const old = mountsOf(present).find(({ target }) => cleanPath(target) === path)
-    if (old?.source === nameVolume(spec, path)) return true
-    const isDatabase = isServer && isDatabaseRoot(spec, path) && !storesElsewhere(spec, path) && !isCache(spec, path)
-    // A new mount would restart the task, and hide the files that it has at this path.
-    if (present && !old) return isDatabase && present.defaults?.image?.volumes.map(cleanPath).includes(path) === false
-    return isDatabase || isBelowVolume(spec, path)
+/**
+ * Such as `shop_db.var-lib-mysql.1`. A global service has one volume on each node, and no slot. No service has a dot in
+ * its name, and a path that the name cannot spell gets a checksum, so two default volumes never have the same name.
+ */
+export function defaultVolumeName(service: string, target: string, slot: string | undefined): string {
+  const path = cleanPath(target).slice(1)
+  const spelled = path.replaceAll(/[^\w]/g, '-').slice(0, pathLengthMax)
+  const isExact = spelled.replaceAll('-', '/') === path
+  return [service, spelled, ...(isExact ? [] : [checksumOf(path)]), ...(slot === undefined ? [] : [slot])].join('.')
+}
+
+/** FNV-1a, with 32 bits. It is part of stored names, so it must stay the same in all releases. */
+function checksumOf(text: string): string {
+  let sum = 0x811c9dc5
+  for (let at = 0; at < text.length; at++) sum = Math.imul(sum ^ text.charCodeAt(at), 0x01000193) >>> 0
+  return sum.toString(16).padStart(8, '0')
+}
+
+/** The name that 0.5.0 gave the volumes of databases. Such a volume keeps its name, and all replicas share it. */
+export function formerVolumeName(service: string, target: string): string {
+  return `${service}${cleanPath(target)}`.replaceAll(/[^\w.-]/g, '-')
+}
+
+export function isDefaultVolume(service: string, { type, source, target }: MountSpec): boolean {
+  if (type !== 'volume' || !source.startsWith(`${service}.`)) return false
+  return [eachSlot, undefined].some((slot) => source === defaultVolumeName(service, target, slot))
+}
+
+/** Whether this or an earlier release would give the volume its name. */
+export function hasGivenName(service: string, mount: MountSpec): boolean {
+  return isDefaultVolume(service, mount) || mount.source === formerVolumeName(service, mount.target)
+}
+
+/** Whether the mount asks for a volume without a name, in which a task can keep files on its node. */
+export function isUnnamedVolume({ type, source, target, readOnly, volume }: MountSpec): boolean {
+  return type === 'volume' && source === '' && !readOnly && !volume?.driver && !target.includes('{{')
+}
+
+/** The spec with a volume at each of these paths, unless it mounts something else there. The others keep their order. */
+export function withVolumesAt(
+  task: TaskSpec,
+  stack: string,
+  paths: readonly string[],
+  nameOf: (path: string) => string,
+): TaskSpec {
+  const { container } = task
+  if (!container || paths.length === 0) return task
+  const mounts = [...container.mounts]
+  for (const path of paths) {
+    const index = mounts.findIndex(({ target }) => cleanPath(target) === path)
+    const written = mounts[index]
+    if (written && !isUnnamedVolume(written)) continue
+    const json = written ? mountSpec.toJson(written) : { Type: 'volume', Target: path, VolumeOptions: undefined }
+    const VolumeOptions = { ...json.VolumeOptions, Labels: { ...json.VolumeOptions?.Labels, [stackLabel]: stack } }
+    mounts[written ? index : mounts.length] = mountSpec.fromJson({ ...json, Source: nameOf(path), VolumeOptions }, '')
   }
-
-  const targets = container.mounts.map(({ target }) => target)
-  const VolumeOptions = { Labels: { [stackLabel]: spec.labels[stackLabel] ?? '' } }
-  const added = findUncoveredPaths(image.volumes, targets)
-    .filter(needsName)
-    .map((Target) =>
-      mountSpec.fromJson({ Type: 'volume', Source: nameVolume(spec, Target), Target, VolumeOptions }, ''),
-    )
-  return { ...spec, task: { ...spec.task, container: { ...container, mounts: [...container.mounts, ...added] } } }
+  return { ...task, container: { ...container, mounts } }
 }
 
-/** A named volume would tie Redis to its node in vain if it saves nothing, or starts beside its predecessor. */
-function isCache({ task, update, rollback }: ServiceSpec, path: string): boolean {
-  if (path !== '/data') return false
-  const line = (task.container?.args ?? []).map((word) => word || '""').join(' ')
-  const savesNothing = /--save (""|'')/.test(line) && !/--appendonly yes/.test(line)
-  return savesNothing || [update?.order, rollback?.order].includes(UpdateOrder.startFirst)
-}
-
-function isBelowVolume(spec: ServiceSpec, path: string): boolean {
-  return mountsOf(spec).some(
-    (mount) => mount.source !== '' && isLocalVolumeMount(mount) && !mount.readOnly && isWithin(path, mount.target),
-  )
-}
-
-/** Whether the database has a mount below the path, or was told to keep its files outside it. */
-function storesElsewhere(spec: ServiceSpec, path: string): boolean {
-  const { env = [], args = [] } = spec.task.container ?? {}
-  const chosen = [...env, ...args].flatMap((word) => /^(?:PGDATA|--datadir|--dbpath)=(.+)/.exec(word)?.[1] ?? [])
-  return (
-    chosen.some((directory) => !isWithin(directory, path)) ||
-    mountsOf(spec).some(({ target, readOnly }) => !readOnly && isWithin(target, path))
-  )
+/** The paths at which the spec asks for a volume without a name. */
+export function listUnnamedPaths({ container }: TaskSpec): string[] {
+  return (container?.mounts ?? []).filter(isUnnamedVolume).map(({ target }) => cleanPath(target))
 }

@@ -1,7 +1,7 @@
 import type { MountSpec } from '../containers/container-spec.js'
 import { scheduleLabel } from '../jobs/job-runs.js'
 import { isJobMode, type ServiceSpec } from '../service.js'
-import type { ContainerStatus, Task } from '../task.js'
+import type { Task } from '../task.js'
 import { TaskState } from '../task-state.js'
 import { isLocalVolumeMount, lastingSourceOf, type VolumeUser } from './local-volumes.js'
 import { volumePolicyOf } from './volume-policy.js'
@@ -61,7 +61,7 @@ export function dataOf(task: DataUser): TaskData[] {
     ]
   })
   const unnamed = { source: '', subpath: '', readOnly: false, isLasting: false, isPerSlot: false }
-  const ofImage = imageVolumesOf(reported).map((target): TaskData => ({ kind: 'imageVolume', target, ...unnamed }))
+  const ofImage = imageVolumesOf(task).map((target): TaskData => ({ kind: 'imageVolume', target, ...unnamed }))
   return [...mounted, ...ofImage]
 }
 
@@ -93,7 +93,7 @@ export function mayHaveUnknownData({ status }: Pick<Task, 'status'>): boolean {
 
 /** The paths of the volumes that the tasks have only because their image declares them. */
 export function imageVolumePathsOf(tasks: readonly Task[]): string[] {
-  return [...new Set(tasks.flatMap(({ status }) => imageVolumesOf(status.container)))]
+  return [...new Set(tasks.flatMap(imageVolumesOf))]
 }
 
 /** The paths among an image's `VOLUME`s at which nothing is mounted. A mount of a parent directory does not cover one. */
@@ -127,8 +127,12 @@ function kindOfMount(mount: MountSpec): DataKind | undefined {
   return isLocalVolumeMount(mount) ? 'volume' : 'remote'
 }
 
-function imageVolumesOf(status: ContainerStatus | undefined): string[] {
-  return status?.data?.imageVolumes.slice(0, imageVolumesMax) ?? (status?.imageVolume ? [status.imageVolume] : [])
+/** A task may have got a mount for such a volume after its node reported it. */
+function imageVolumesOf({ spec, status }: DataUser): string[] {
+  const { data, imageVolume } = status?.container ?? {}
+  const reported = data?.imageVolumes.slice(0, imageVolumesMax) ?? (imageVolume ? [imageVolume] : [])
+  if (reported.length === 0) return reported
+  return findUncoveredPaths(reported, spec.container?.mounts.map(({ target }) => target) ?? [])
 }
 
 /** The absolute path without dots and extra slashes. */

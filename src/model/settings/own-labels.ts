@@ -101,6 +101,6 @@ export const ownLabels: readonly DeclaredLabel[] = [
   own(dockerNodeIdLabel, 'node', '0.3.0', "its ID in Docker's swarm"),
 ]
 
-export function preStartJobName(service: Pick<Service, 'spec'>): string {
+export function preStartJobName(service: { spec: { name: string } }): string {
   return `${service.spec.name}_pre-start`
 }

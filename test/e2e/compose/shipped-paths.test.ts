@@ -22,6 +22,7 @@ describe('the paths that a project ships', function () {
     web: quickService({
       user: '65534:65534',
       volumes: ['./site.conf:/site.conf', './site.conf:/etc/copy.conf:ro', './app:/app', '/app/node_modules'],
+      deploy: { update_config: { monitor: '1ms' }, labels: { 'skep.volume-policy': 'fresh' } },
       tmpfs: ['/app/var/cache'],
       configs: [{ source: 'note', target: '/app/etc/note' }],
     }),

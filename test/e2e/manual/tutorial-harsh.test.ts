@@ -1,23 +1,10 @@
 import { strict as assert } from 'node:assert'
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { printLogs } from '../../lab/swarm.js'
 import { backupToolOrSkip } from '../../support/data/backup-tools.js'
 import { shopImages, skipWithoutApplicationImages } from '../../support/images/application-images.js'
 import { HarshWorld } from '../../support/manual/harsh-world.js'
 import { PageLab } from '../../support/manual/page-lab.js'
 import { ShopLab } from '../../support/manual/shop-lab.js'
-
-/**
- * A first deployment adds this volume by itself only if the registry gives the image's configuration within 3 s
- * (`src/api/services/image-traits.ts`). Remove this step once a deployment waits for it.
- */
-function nameRedisVolume(composeFile: string): void {
-  const text = readFileSync(composeFile, 'utf8')
-    .replace('    image: redis:7\n', '$&    volumes: ["redis-data:/data"]\n')
-    .replace('\nvolumes:\n', '$&  redis-data:\n')
-  writeFileSync(composeFile, text)
-}
 
 describe('the shop, with a busy registry, slow disks and firewalls', function () {
   this.timeout(1_200_000)
@@ -35,7 +22,6 @@ describe('the shop, with a busy registry, slow disks and firewalls', function ()
     await using world = await HarshWorld.create(pages.lab)
     await using shop = new ShopLab(pages)
     await shop.start(sshd, world.registry.address)
-    nameRedisVolume(join(shop.clone, 'examples/shop/compose.yml'))
     world.slowDownDisks()
     await pages.follow('docs/tutorial.md', shop.clone)
 

@@ -31,7 +31,6 @@ describe('the defaults for databases', () => {
       'postgres:17': path,
       'postgres:17.2': path,
       'postgres:18': '/var/lib/postgresql',
-      'redis:7': '/data',
       'app:1': '/app/data',
     }
     for (const [name, volume] of Object.entries(volumes)) {
@@ -70,49 +69,6 @@ describe('the defaults for databases', () => {
     })
   const findService = (name: string) => manager.store.view().byName('service', `shop_${name}`)
   const listVolumes = (name: string) => findService(name)?.spec.task.container?.mounts.map(({ source }) => source)
-
-  it("name an image's volume that has a database or lies below a named volume, and keep it", async () => {
-    const services = {
-      bare: { image: db.image },
-      parent: { ...db, volumes: ['data:/var/lib/postgresql'] },
-      app: { image: 'app:1', volumes: ['other:/app'] },
-      queue: { image: 'redis:7', command: `sh -c 'redis-server --save "" --appendonly yes'` },
-    }
-    const expected = [
-      ['shop_bare-var-lib-postgresql-data'],
-      ['shop_data', 'shop_parent-var-lib-postgresql-data'],
-      ['shop_other', 'shop_app-app-data'],
-      ['shop_queue-data'],
-    ]
-    const output = await skepDeploy('', services)
-    assert.doesNotMatch(output, /no mount of/)
-    assert.deepEqual(Object.keys(services).map(listVolumes), expected, output)
-    assert.match(await skepDeploy('--plan', services), /Nothing to do/)
-    await deploy({ ...services, bare: { image: 'postgres:17.2', command: 'wrapper' } })
-    assert.deepEqual(Object.keys(services).map(listVolumes), expected)
-  })
-
-  it('name no volume for a client, a cache, replicas, or files that are elsewhere', async () => {
-    await turnOn()
-    const services = {
-      client: { image: db.image, command: 'psql -p 5432 -U postgres' },
-      unsaved: { image: 'redis:7', command: ['redis-server', '--save', ''] },
-      overlapping: { image: 'redis:7', deploy: { update_config: startFirst } },
-      cache: { image: 'app:1' },
-      many: { image: db.image, deploy: { replicas: 2 } },
-      moved: { image: db.image, environment: { PGDATA: '/srv' } },
-      below: { image: 'postgres:18', volumes: db.volumes },
-    }
-    await deploy(services)
-    assert.deepEqual(Object.keys(services).flatMap(listVolumes), ['shop_data'])
-  })
-
-  it('do not hide the files of a database that already runs without a named volume', async () => {
-    await deploy({ db: { image: db.image } })
-    await turnOn()
-    for (let round = 0; round < 2; round++) await deploy({ db: { image: db.image } })
-    assert.deepEqual(listVolumes('db'), [])
-  })
 
   for (const [what, services] of Object.entries({
     'start-first': { db: { ...db, deploy: { update_config: startFirst } } },

@@ -95,7 +95,8 @@ describe('the defaults of a stack', () => {
       'in-variable': ['', startsFirst],
       'depended-on': ['command: serve --fast', startsFirst],
       'names-port': ['command: gunicorn -b :8000', startsFirst],
-      reads: ['expose: [1], volumes: ["data:/data:ro", "/var/run/docker.sock:/s", /scratch]', startsFirst],
+      reads: ['expose: [1], volumes: ["data:/data:ro", "/var/run/docker.sock:/s"]', startsFirst],
+      scratch: ['expose: [1], volumes: [/scratch], deploy: {labels: {skep.volume-policy: fresh}}', startsFirst],
       uncalled: ['', works],
       queue: ['command: work', works],
       'depended-worker': ['command: work', stopsFirst],
@@ -288,21 +289,19 @@ describe('the defaults of a stack', () => {
 secrets: {key: {environment: KEY}}\nconfigs: {site: {content: text}}`
     const variables = { COMPOSE_PROFILES: 'tools', KEY: 'secret' }
     await deploy(`${web}, ${debug}, ${db}, worker: {image: app}`, objects, variables)
-    daemon.manager.agent.container.imageVolume = '/data'
     const cache = 'cache: {image: redis, command: [--save, ""]}'
     await deploy(`${web}, ${debug}, ${db}, worker: {image: app}, ${cache}`, objects, variables)
     const planned = await plan(`${web}, ${debug}`)
     assert.match(planned, /^note: the volume shop_data stays with its data/m)
     assert.match(planned, /^note: the secret shop_key stays/m)
-    const said = await deploy(`${web}, ${debug}`)
+    assert.match(planned, /^note: the volume shop_cache.data.1 stays with its data/m)
+    await deploy(`${web}, ${debug}`)
     assert.deepEqual((['service', 'secret', 'config', 'network'] as const).map(names), [
-      ['cache', 'debug', 'web'],
+      ['debug', 'web'],
       ['key'],
       [],
       ['default'],
     ])
-    await followAdvice((words) => tryRun(words), said, 'left-behind.ts: service rm')
-    assert.deepEqual(names('service'), ['debug', 'web'])
   })
 
   it('remove nothing for a file without services, or for changes that are no whole file', async () => {

@@ -1,0 +1,186 @@
+/* The node's part in default volumes: see `src/model/data/default-volumes.ts`. */
+import type { Clock } from '#base/clock.js'
+import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import type { Logger } from '#base/log.js'
+import type { Container } from '#engine/containers/container.js'
+import type { MountRecord } from '#engine/containers/container-record.js'
+import type { EngineContext } from '#engine/containers/context.js'
+import { withImageFolder } from '#engine/containers/life/fill-volumes.js'
+import type { VolumeStore } from '#engine/volume/volume-store.js'
+import { defaultVolumeName, isDefaultVolume } from '#model/data/default-volumes.js'
+import { asideName } from '#model/data/kept-volume.js'
+import { cleanPath } from '#model/data/task-data.js'
+import { volumePolicyOf } from '#model/data/volume-policy.js'
+import type { Mount } from '#model/engine-api/container.js'
+import { buildFor } from '#model/images/pinned-image.js'
+import { scheduleLabel } from '#model/jobs/job-runs.js'
+import type { TemplateNode } from '#model/services/task-template-values.js'
+import { preStartJobName } from '#model/settings/own-labels.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import type { Task } from '#model/task.js'
+import { containerName, containerSpec, TaskLabel } from './container-spec.js'
+import { TaskError } from './controller.js'
+
+interface DefaultVolumesDeps {
+  engine: { all(): Container[]; context: EngineContext }
+  volumes: VolumeStore
+  clock: Clock
+  log: Logger
+}
+
+const hasRun = ({ record }: Container): boolean => record.state.startedMs > 0
+const labelOf = ({ record }: Container, label: string): string => record.config.Labels?.[label] ?? ''
+const mountAt = ({ record }: Container, path: string): MountRecord | undefined =>
+  record.mounts.find(({ destination }) => destination === path)
+
+/** Gives each task the volumes of the one before it in its slot, with the code of its own image. All steps may be repeated. */
+export class DefaultVolumes {
+  private readonly slots = new KeyedSequencer()
+
+  constructor(private readonly deps: DefaultVolumesDeps) {}
+
+  /** Renames the anonymous volumes of the slot's last container to the names in the task's spec. */
+  async adopt(task: Task): Promise<void> {
+    const names = listMountedNames(task)
+    if (names.size > 0) await this.slots.run(slotOf(task), () => this.giveNames(task, names))
+  }
+
+  /**
+   * Call it before the task's container starts for the first time. A volume that is still anonymous gets its name here,
+   * because the managers may not know the image.
+   */
+  async prepareStart(task: Task): Promise<void> {
+    const names = listMountedNames(task)
+    const namesOthers = task.hasDefaults === true && isReplica(task)
+    const own = names.size > 0 || namesOthers ? this.findContainer(task) : undefined
+    if (!own || hasRun(own)) return
+    for (const { anonymous, readWrite, destination: path, name = '' } of namesOthers ? own.record.mounts : [])
+      if (anonymous && readWrite && this.deps.volumes.isPlainFolder(name)) names.set(path, nameFor(task, path))
+    await this.slots.run(slotOf(task), async () => {
+      await this.giveNames(task, names, own)
+      // After an interruption, a volume may have its name here, but not in the spec.
+      for (const { name, destination: path } of own.record.mounts)
+        if (name === nameFor(task, path)) await this.follow(own, path, name)
+    })
+  }
+
+  /**
+   * A job such as a `pre_start` runs beside the service's earlier version. If a default volume has nothing but the code of
+   * that version, the job gets an anonymous one with its own code.
+   */
+  async hideOtherCode(task: Task, mounts: Mount[], node: TemplateNode): Promise<void> {
+    const { volumes, engine } = this.deps
+    const { image, fixedImage } = containerSpec(task)
+    for (const mount of task.jobIteration === undefined ? [] : mounts) {
+      const { Source: name = '', Target: path = '' } = mount
+      const [service = ''] = name.split('.', 1)
+      const isDefault = [String(task.slot), undefined].some((slot) => name === defaultVolumeName(service, path, slot))
+      const isOwn = [service, preStartJobName({ spec: { name: service } })].includes(task.serviceAnnotations.name)
+      if (!isDefault || !isOwn) continue
+      const imageId = buildFor(fixedImage, node.platform)?.id ?? engine.context.images.idOf(image) ?? ''
+      if (await volumes.ofImages.holdsOnlyOtherImage(name, imageId)) mount.Source = ''
+    }
+  }
+
+  /** `next` is the task's container, if that is about to start. */
+  private async giveNames(task: Task, names: ReadonlyMap<string, string>, next?: Container): Promise<void> {
+    const { volumes } = this.deps
+    const last = findNewest(this.listContainersOfSlot(task).filter(hasRun))
+    const stack = task.serviceAnnotations.labels[stackLabel] ?? ''
+    const isForeign = (name: string): boolean => volumes.has(name) && volumes.labelsOf(name)[stackLabel] !== stack
+    for (const [path, name] of names) {
+      if (last && mountAt(last, path)?.anonymous && !isForeign(name)) await this.takeOver(last, path, name, stack)
+      const unused = next && mountAt(next, path)
+      if (!next || !unused?.anonymous || unused.name === undefined) continue
+      if (isForeign(name)) throw new TaskError(`the volume ${name} is not the stack's: mount another one at ${path}`)
+      if (volumes.has(name)) await volumes.removeAnonymous(unused.name, next.id)
+      else await volumes.rename(unused.name, name, { [stackLabel]: stack })
+      await this.remount(unused.name, name)
+    }
+  }
+
+  /** Gives the name to the anonymous volume of a container that has run, unless the slot has a newer volume. */
+  private async takeOver(last: Container, path: string, name: string, stack: string): Promise<void> {
+    const { volumes, clock, log } = this.deps
+    const from = mountAt(last, path)?.name ?? ''
+    if (volumes.isPlainFolder(from)) {
+      // Under a leader of an older release, the slot has gone on without the named volume.
+      if (last.isUp && volumes.has(name) && volumes.holdersOf(name).length === 0)
+        await volumes.setAside(name, asideName(name, from), undefined, { name, createdMs: clock.nowMs(), stack })
+      if (volumes.has(name)) return
+      await volumes.rename(from, name, { [stackLabel]: stack })
+      log.info('gave an anonymous volume its name', { container: last.id, path, volume: name })
+    }
+    if (volumes.has(from) || !volumes.has(name)) return
+    // The next image has to know which files are from this one.
+    await this.follow(last, path, name).catch((err: unknown) =>
+      log.warn('cannot compare a volume with its image', { volume: name, err }),
+    )
+    await this.remount(from, name)
+  }
+
+  /** A container that runs keeps its mount, which follows the renamed directory. */
+  private async remount(from: string, name: string): Promise<void> {
+    const { engine, volumes } = this.deps
+    for (const container of engine.all()) {
+      const mounts = container.record.mounts.filter((mount) => mount.name === from)
+      if (mounts.length === 0) continue
+      await container.exclusive(async () => {
+        for (const mount of mounts) Object.assign(mount, { name, source: volumes.folder(name), anonymous: false })
+        await volumes.release(from, container.id)
+        if (container.isUp) await volumes.acquire(name, container.id, mounts[0])
+        if (engine.all().includes(container)) await engine.context.store.save(container)
+      })
+    }
+  }
+
+  private async follow(container: Container, path: string, name: string): Promise<void> {
+    const { engine, volumes, log } = this.deps
+    const { imageId } = container.record
+    const mount = mountAt(container, path)
+    if (!mount || !(await volumes.ofImages.needsToFollow(name, imageId))) return
+    const follow = (source: string | undefined) => volumes.ofImages.follow(name, source, imageId)
+    if ((await withImageFolder(engine.context, container, mount, follow)) === 'kept')
+      log.warn('a volume keeps the files of an earlier image, because its program has changed them', { volume: name })
+  }
+
+  private findContainer(task: Task): Container | undefined {
+    return this.deps.engine.all().find((one) => labelOf(one, TaskLabel.taskId) === task.id)
+  }
+
+  private listContainersOfSlot(task: Task): Container[] {
+    const prefix = containerName(task).slice(0, -task.id.length)
+    return this.deps.engine
+      .all()
+      .filter(
+        (one) =>
+          labelOf(one, TaskLabel.serviceId) === task.serviceId && labelOf(one, TaskLabel.taskName).startsWith(prefix),
+      )
+  }
+}
+
+const slotOf = ({ serviceId, slot }: Task): string => `${serviceId} ${slot}`
+
+/** One that runs comes first, because the clock may have been set back. */
+function findNewest(containers: readonly Container[]): Container | undefined {
+  return containers.toSorted((a, b) => Number(b.isUp) - Number(a.isUp) || b.record.createdMs - a.record.createdMs)[0]
+}
+
+/** As `keepsData` for its service. */
+function isReplica({ jobIteration, serviceAnnotations }: Task): boolean {
+  const isJob = jobIteration !== undefined || scheduleLabel in serviceAnnotations.labels
+  return !isJob && volumePolicyOf(serviceAnnotations) !== 'fresh'
+}
+
+function nameFor({ serviceAnnotations, slot }: Task, path: string): string {
+  return defaultVolumeName(serviceAnnotations.name, path, slot > 0 ? String(slot) : undefined)
+}
+
+/** The names of the default volumes in the task's spec, by their paths. */
+function listMountedNames(task: Task): Map<string, string> {
+  const { name: service } = task.serviceAnnotations
+  const names = new Map<string, string>()
+  for (const mount of task.jobIteration === undefined ? (task.spec.container?.mounts ?? []) : [])
+    if (isDefaultVolume(service, mount)) names.set(cleanPath(mount.target), nameFor(task, mount.target))
+  return names
+}

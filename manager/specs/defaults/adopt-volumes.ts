@@ -1,0 +1,82 @@
+/*
+ * Tasks have volumes without a name if the daemon could not read their image, or if they are older than their stack's
+ * defaults. Such volumes become default volumes where they are: the node renames them when the task's spec names them.
+ */
+import { groupBy } from '#base/group.js'
+import { listUnnamedPaths, withVolumesAt } from '#model/data/default-volumes.js'
+import { imageVolumePathsOf, keepsData } from '#model/data/task-data.js'
+import { runsAtLeast } from '#model/release.js'
+import { taskSpecsEqual } from '#model/schema/equality.js'
+import type { Service, ServiceSpec, TaskSpec } from '#model/service.js'
+import { composeRuleSince } from '#model/stacks/stack-defaults.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { TaskState } from '#model/task-state.js'
+import type { Task } from '#model/task.js'
+import { withDefaults } from './fill.js'
+import { chooseVolumeName, identifyImage } from './volumes.js'
+import { lastStarted } from '../../data/rules/volume-homes.js'
+import { entriesOf } from '../../stacks/rules/stack-entries.js'
+import { managersBefore } from '../../store/releases.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+
+/** Each changed task brings its spec into the transaction. The others follow in the next one. */
+const tasksMax = 200
+
+const listPaths = (task: Task): string[] => [...listUnnamedPaths(task.spec), ...imageVolumePathsOf([task])].sort()
+
+export const hasUnnamedVolumes = (task: Task): boolean => listPaths(task).length > 0
+
+/**
+ * Adds the mounts to the service, its tasks and its revisions at once, so nothing is replaced. Returns false if that has to
+ * wait for the upgrade of a node.
+ */
+export function adoptVolumes(tx: WriteTx, service: Service): boolean {
+  const { id, spec } = service
+  const stack = spec.labels[stackLabel]
+  if (!spec.defaults || stack === undefined || !keepsData(spec)) return true
+  const tasks = listPresentTasks(tx, service)
+  const reported = imageVolumePathsOf(tasks.filter((task) => identifyImage(task.spec) === identifyImage(spec.task)))
+  const paths = [...listUnnamedPaths(spec.task), ...reported].sort()
+  if (paths.length === 0 && !tasks.some(hasUnnamedVolumes)) return true
+  const nodes = tasks.flatMap(({ nodeId }) => tx.get('node', nodeId) ?? [])
+  if (managersBefore(tx, composeRuleSince).length > 0 || !nodes.every((node) => runsAtLeast(node, composeRuleSince)))
+    return false
+
+  const nameIn = (task: TaskSpec, some: readonly string[]): TaskSpec =>
+    withVolumesAt(task, stack, some, (path) => chooseVolumeName(tx, spec, path, spec.task.container?.mounts ?? []))
+  const named = nameIn(spec.task, paths)
+  const isCurrent = (task: TaskSpec): boolean => paths.length > 0 && taskSpecsEqual(spec.task, task)
+  // A task of another version would be replaced if its spec differed from the service's, so it cannot wait.
+  const isOfOtherVersion = (task: Task): number => Number(task.specVersion !== service.specVersion)
+  const changed = tasks.filter((task) => isCurrent(task.spec) || hasUnnamedVolumes(task))
+  for (const task of changed.sort((a, b) => isOfOtherVersion(b) - isOfOtherVersion(a)).slice(0, tasksMax))
+    tx.update('task', { ...task, spec: nameIn(task.spec, isCurrent(task.spec) ? paths : listPaths(task)) })
+  if (taskSpecsEqual(spec.task, named)) return true
+
+  for (const entry of entriesOf(tx, stack, 'service', spec.name))
+    if (entry.service && isCurrent(entry.service.task))
+      tx.update('stackEntry', {
+        ...entry,
+        service: withVolumes(entry.service, nameIn(entry.service.task, paths), reported),
+      })
+  const context = { tx, id, present: service, isRollback: false, isFromFile: false, alongside: undefined }
+  tx.update('service', { ...service, spec: withDefaults(withVolumes(spec, named, reported), context) })
+  return true
+}
+
+/** The next deployment keeps the default volumes that the record of the image has. */
+function withVolumes(spec: ServiceSpec, task: TaskSpec, reported: readonly string[]): ServiceSpec {
+  const { defaults } = spec
+  if (!defaults?.image) return { ...spec, task }
+  const volumes = [...new Set([...defaults.image.volumes, ...reported])].sort()
+  return { ...spec, task, defaults: { ...defaults, image: { ...defaults.image, volumes } } }
+}
+
+/** The tasks that have not ended, and in each slot the one that has run last. The volumes of the others are history. */
+function listPresentTasks(tx: ReadTx, { id }: Service): Task[] {
+  const tasks = tx.tasksByService(id).filter(({ desiredState }) => desiredState !== TaskState.remove)
+  return [...groupBy(tasks, ({ slot, nodeId }) => slot || nodeId).values()].flatMap((ofSlot) => {
+    const last = lastStarted(ofSlot)
+    return ofSlot.filter((task) => task === last || task.status.state <= TaskState.running)
+  })
+}

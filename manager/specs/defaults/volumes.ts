@@ -1,0 +1,101 @@
+/* Gives a spec its default volumes: see `src/model/data/default-volumes.ts`. */
+import type { MountSpec } from '#model/containers/container-spec.js'
+import {
+  defaultVolumeName,
+  eachSlot,
+  formerVolumeName,
+  hasGivenName,
+  isDefaultVolume,
+  isUnnamedVolume,
+  listUnnamedPaths,
+  withVolumesAt,
+} from '#model/data/default-volumes.js'
+import { stackMountPrefix } from '#model/data/directory-location.js'
+import { cleanPath, findUncoveredPaths, keepsData } from '#model/data/task-data.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
+import { volumePolicyLabel } from '#model/data/volume-policy.js'
+import { deepEqual } from '#model/schema/equality.js'
+import { UpdateOrder, type ServiceSpec, type TaskSpec } from '#model/service.js'
+import type { ImageTraits } from '#model/services/defaults-record.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { hasDefaults } from '../../stacks/rules/defaults.js'
+import type { ReadTx } from '../../store/store.js'
+
+const pastMountsMax = 500
+
+const mountsOf = ({ task }: ServiceSpec): readonly MountSpec[] => task.container?.mounts ?? []
+const targetsOf = (mounts: readonly MountSpec[]): string[] => mounts.map(({ target }) => cleanPath(target))
+
+/**
+ * Names the volumes that the spec and its image leave without a name. Where the image is not known, the service keeps the
+ * default volumes that it has had. The leader adds the others when a node reports them: see `adoptVolumes`.
+ */
+export function withDefaultVolumes(tx: ReadTx, spec: ServiceSpec, getsDefaults = false): ServiceSpec {
+  const stack = spec.labels[stackLabel]
+  if (stack === undefined || !(getsDefaults || hasDefaults(tx, stack)) || !keepsData(spec)) return spec
+  const present = tx.byName('service', spec.name)?.spec
+  const earlier = present ? mountsOf(present) : listMountsBeforeRemoval(tx, stack, spec.name)
+  const named = targetsOf(earlier.filter((mount) => hasGivenName(spec.name, mount)))
+  const image = spec.defaults?.image ?? present?.defaults?.image
+  const wanted = new Set([...listUnnamedPaths(spec.task), ...(image?.volumes.map(cleanPath) ?? named)])
+  // Another order of the mounts would replace the tasks.
+  const kept = named.filter((path) => wanted.delete(path))
+  const added = [...wanted].sort().filter((path) => !present || !awaitsAdoption(present, spec, path))
+  const task = withVolumesAt(spec.task, stack, [...kept, ...added], (path) => chooseVolumeName(tx, spec, path, earlier))
+  return task === spec.task ? spec : { ...spec, task }
+}
+
+/** `earlier` are the mounts that the service has had. */
+export function chooseVolumeName(tx: ReadTx, spec: ServiceSpec, path: string, earlier: readonly MountSpec[]): string {
+  const former = formerVolumeName(spec.name, path)
+  const old = earlier.find(({ target }) => cleanPath(target) === path)
+  // The records of a removed service last as long as its volumes.
+  const wasLeft = !tx.byName('service', spec.name) && tx.get('volumeLocation', volumeLocationId(former, spec.name))
+  if (old ? old.source === former : wasLeft) return former
+  return defaultVolumeName(spec.name, path, spec.mode.kind === 'global' ? undefined : eachSlot)
+}
+
+function listMountsBeforeRemoval(tx: ReadTx, stack: string, service: string): MountSpec[] {
+  return tx
+    .byIdPrefix('directoryLocation', stackMountPrefix(stack, service), pastMountsMax)
+    .flatMap((one) => one.mount ?? [])
+}
+
+/** Whether the present tasks have such a volume already. A new mount would replace them, although nothing has changed. */
+function awaitsAdoption(present: ServiceSpec, next: ServiceSpec, path: string): boolean {
+  const describe = (spec: ServiceSpec): unknown => {
+    const mount = mountsOf(spec).find(({ target }) => cleanPath(target) === path)
+    return [identifyImage(spec.task), mount && isUnnamedVolume(mount)]
+  }
+  return keepsData(present) && deepEqual(describe(present), describe(next))
+}
+
+export function identifyImage({ container }: TaskSpec): string | undefined {
+  return container?.fixedImage?.builds[0]?.id ?? container?.image
+}
+
+/** Whether each replica has a default volume, or is about to get one. Only one task at a time may have it. */
+export function hasDefaultVolumes(spec: ServiceSpec, image: ImageTraits | undefined): boolean {
+  const mounts = mountsOf(spec)
+  return (
+    keepsData(spec) &&
+    (mounts.some((mount) => isDefaultVolume(spec.name, mount) || isUnnamedVolume(mount)) ||
+      findUncoveredPaths(image?.volumes ?? [], targetsOf(mounts)).length > 0)
+  )
+}
+
+/** Tells a client that has asked for `start-first` why the written spec stops first. */
+export function warnOfStopFirst(asked: ServiceSpec, written: ServiceSpec): string[] {
+  const isRefused = (kind: 'update' | 'rollback'): boolean =>
+    asked[kind]?.order === UpdateOrder.startFirst && written[kind]?.order !== UpdateOrder.startFirst
+  const wasDefault = asked.defaults?.role === 'server'
+  if (
+    wasDefault ||
+    !hasDefaultVolumes(written, written.defaults?.image) ||
+    !(isRefused('update') || isRefused('rollback'))
+  )
+    return []
+  return [
+    `${written.name} is updated stop-first, because each task takes over the anonymous and image volumes of the one before. If their files may go, set the label ${volumePolicyLabel}=fresh`,
+  ]
+}

@@ -1,0 +1,51 @@
+import { listUnnamedPaths } from '#model/data/default-volumes.js'
+import { adoptVolumes, hasUnnamedVolumes } from '../specs/defaults/adopt-volumes.js'
+import { batch } from '../store/batch.js'
+import type { ReadTx } from '../store/store.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
+
+/** Names the volumes that the tasks of a stack with the defaults have without a name. */
+class VolumeAdoption implements LoopHandler {
+  readonly name = 'volume adoption'
+  private readonly due = new Set<string>()
+  /** The services that wait for the upgrade of a node. */
+  private readonly waiting = new Set<string>()
+
+  constructor(private readonly deps: LoopDeps) {}
+
+  reset(tx: ReadTx): void {
+    this.due.clear()
+    this.waiting.clear()
+    for (const { id, spec } of tx.list('service')) if (spec.defaults) this.due.add(id)
+  }
+
+  observe(change: StoreChange): void {
+    if (change.table === 'node') {
+      for (const id of this.waiting) this.due.add(id)
+      this.waiting.clear()
+    } else if (change.table === 'service') {
+      const { id, spec } = change.object
+      if (
+        spec.defaults &&
+        (change.old?.specVersion !== change.object.specVersion || listUnnamedPaths(spec.task).length > 0)
+      )
+        this.due.add(id)
+    } else if (change.table === 'task' && [change.object, change.old].some((task) => task && hasUnnamedVolumes(task)))
+      this.due.add(change.object.serviceId)
+  }
+
+  async run(): Promise<void> {
+    const { store } = this.deps
+    const ids = [...this.due].filter((id) => store.view().get('service', id)?.spec.defaults)
+    this.due.clear()
+    await batch(store, ids, (tx, id) => {
+      const service = tx.get('service', id)
+      if (service && !adoptVolumes(tx, service)) this.waiting.add(id)
+    })
+  }
+}
+
+/** The loop that turns anonymous volumes into default volumes. Start it while leading. */
+export function volumeAdoptionLoop(deps: LoopDeps): StoreLoop {
+  return new StoreLoop(deps, VolumeAdoption)
+}
