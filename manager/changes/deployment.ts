@@ -8,6 +8,7 @@ import type { ChangeDeps } from '../control/deps.js'
 import { emptySurvey, surveyVolumes, type VolumeSurvey } from '../control/empty-volumes.js'
 import { warnOfHeldPorts } from '../control/held-ports.js'
 import { withImpliedVolumes } from '../control/implied-volumes.js'
+import { withMarkOfStack } from '../specs/defaults/mark.js'
 import { withProjectMounts } from '../specs/project-mounts.js'
 import { runSteps } from '../store/steps.js'
 import { locateFilledVolumes } from './filled-volumes.js'
@@ -53,9 +54,13 @@ export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest, 
     const isRolledBack = request.rolledBackServices?.includes(spec.name)
     return old ? { id: old.id, spec: isRolledBack ? (old.previousSpec ?? spec) : spec } : []
   })
+  const asMarked = <T extends { spec: ServiceSpec }>(service: T): T => ({
+    ...service,
+    spec: withMarkOfStack(view, service.spec, request.defaults),
+  })
   const isTakeover = Boolean(request.firstTasks?.length)
   const [survey, portWarnings] = await Promise.all([
-    surveyVolumes(deps, [...created, ...updated], isTakeover, Object.keys(request.filledVolumes ?? {})),
+    surveyVolumes(deps, [...created, ...updated].map(asMarked), isTakeover, Object.keys(request.filledVolumes ?? {})),
     warnOfHeldPorts(deps, request.services, actor, isTakeover ? stack : undefined),
   ])
   return {

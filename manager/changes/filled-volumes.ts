@@ -8,6 +8,7 @@ import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { Availability, nodeName, NodeState } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
+import { replicasShareData } from '#model/stacks/task-groups.js'
 import type { PresentVolume } from '../control/present-volumes.js'
 import type { VolumeHomes } from '../data/rules/volume-homes.js'
 import { isWellFormed } from '../specs/admit.js'
@@ -76,5 +77,5 @@ function usersOf(services: readonly User[], volume: string): User[] {
 }
 
 function staysWithVolumes({ spec }: User): boolean {
-  return (slotCountOf(spec) ?? Infinity) <= 1 && volumePolicyOf(spec) !== 'fresh'
+  return replicasShareData(spec) || ((slotCountOf(spec) ?? Infinity) <= 1 && volumePolicyOf(spec) !== 'fresh')
 }

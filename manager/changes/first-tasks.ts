@@ -3,13 +3,14 @@ import { invalid } from '#base/errors.js'
 import type { FirstTask } from '#model/stacks/change-plan.js'
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
-import { volumeLocationId } from '#model/data/volume-location.js'
+import { strayLocationId, volumeLocationId } from '#model/data/volume-location.js'
 import { nodeName, type Node } from '#model/node.js'
 import { isJobMode, type Service } from '#model/service.js'
 import { namesReplicas, replicaKey } from '#model/services/replica-hostname.js'
+import { replicasShareData } from '#model/stacks/task-groups.js'
 import { TaskState } from '#model/task-state.js'
 import { directoryRecordsOf } from '../data/rules/directory-homes.js'
-import { boundVolumes } from '../data/rules/volume-homes.js'
+import { boundVolumes, ownLocation } from '../data/rules/volume-homes.js'
 import { keepHostnames } from '../orchestrator/rules/kept-hostnames.js'
 import { newTask, type TaskFactory } from '../orchestrator/task-factory.js'
 import type { WriteTx } from '../store/store.js'
@@ -50,7 +51,12 @@ function recordData(tx: WriteTx, service: Service, slot: number, node: Node): vo
   for (const { source } of dataOf(user))
     for (const { id } of directoryRecordsOf(tx, source, serviceName)) tx.remove('directoryLocation', id)
   for (const { name: volume } of boundVolumes(tx, service, user)) {
-    const id = volumeLocationId(volume, serviceName)
+    const first = ownLocation(tx, service, volume)
+    const strayId = strayLocationId(volume, serviceName, slot)
+    // Replicas that had the volume on several nodes each get theirs back.
+    const isStray = first !== undefined && first.nodeId !== node.id && replicasShareData(service.spec)
+    if (!isStray && tx.get('volumeLocation', strayId)) tx.remove('volumeLocation', strayId)
+    const id = isStray ? strayId : volumeLocationId(volume, serviceName)
     const place = { slot, nodeId: node.id, nodeName: nodeName(node), kind: 'unchecked' as const }
     const location = { id, volume, serviceId: service.id, serviceName, ...place }
     const old = tx.get('volumeLocation', id)

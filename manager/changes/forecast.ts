@@ -12,6 +12,7 @@ import { failureMessage } from '#model/monitoring/failure-message.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { AddressForecast } from './address-forecast.js'
 import { removalRisksData, updateRisksData, warnOfAnonymousDatabases } from './data-risks.js'
+import { describeGroupMove, explainImpossibleGroup } from './group-forecast.js'
 import { forecastTasks, isIdle, isLive, type TaskChanges } from './task-forecast.js'
 import { ClusterWarnings } from '../orchestrator/cluster-warnings.js'
 import { volumeRisksOf, warnOfReplacedDirectories } from '../control/volume-warnings.js'
@@ -22,11 +23,14 @@ import { rolloutProgress, unmetDependencies, type DependencyView } from '../orch
 import { findEarlierMigration } from '../orchestrator/start-order/earlier-migrations.js'
 import { newTask, serviceForEmptySlot, type Place } from '../orchestrator/task-factory.js'
 import { rolloutConfigOf } from '../orchestrator/update/order.js'
+import { namespacesFilter } from '../scheduler/filters/namespaces.js'
 import { volumeHomeFilter } from '../scheduler/filters/volume-home.js'
 import { NodeSet } from '../scheduler/node-set.js'
 import { placeOnDrainedNode } from '../scheduler/path-checks.js'
 import { defaultFilters, Pipeline } from '../scheduler/pipeline.js'
 import { confirm, place } from '../scheduler/place.js'
+import { ProjectPlacer, takesTasks } from '../scheduler/project-placer.js'
+import { hasRoomSoon } from '../scheduler/project-room.js'
 import { routeDifferences, specDifferences } from '#model/services/spec-differences.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
@@ -38,6 +42,10 @@ export class Forecast {
   /** After `changes`, it also knows where the new tasks would create their volumes. */
   readonly homes: VolumeHomes
   private readonly clusters: ClusterWarnings
+  private readonly filters = [...defaultFilters, namespacesFilter(() => this.after, this.nodes)]
+  private readonly projects: ProjectPlacer
+  /** The node of the task that was placed last. */
+  private lastNodeId = ''
 
   constructor(
     private readonly before: ReadTx,
@@ -46,6 +54,9 @@ export class Forecast {
     private readonly isRollback = false,
   ) {
     this.homes = new VolumeHomes(after)
+    const { homes, nodes, filters } = this
+    const swarm = { homes, nodes, filters, lastingFilters: filters, nowMs: deps.clock.nowMs(), monotonicMs: 0 }
+    this.projects = new ProjectPlacer(swarm)
     this.clusters = new ClusterWarnings(before, after)
     this.addresses = new AddressForecast(before, after, deps.clock)
   }
@@ -83,7 +94,10 @@ export class Forecast {
 
   private *apply(old: Service | undefined, tasks: TaskChanges): Steps<PlannedChange> {
     const { service, started, stopped, replaced } = tasks
-    let problem = this.addresses.addService(service)
+    const isChanged = !deepEqual(old?.spec.task, service.spec.task)
+    const apart = isChanged ? explainImpossibleGroup(this.homes, service) : undefined
+    const ofGroup = new Set(apart && !apart.isFatal ? [apart.text] : [])
+    let problem = this.addresses.addService(service) || (apart?.isFatal ? apart.text : '')
     for (const task of stopped) this.end(task)
     for (const where of started)
       problem ||= yield* this.place(service.canary ? serviceForEmptySlot(this.after, service) : service, where)
@@ -93,6 +107,8 @@ export class Forecast {
       if (problem !== '') break
       lacksRoom ||= wantsStartFirst && !this.fitsBeside(service, slot)
       problem = yield* this.replace(service, slot)
+      const move = problem === '' && describeGroupMove(this.homes, service, slot[0]?.nodeId ?? '', this.lastNodeId)
+      if (move) ofGroup.add(move)
     }
     const { mode } = service.spec
     // Where tasks of this version run already, others follow at once.
@@ -110,7 +126,7 @@ export class Forecast {
       problem,
       waitsFor: isNew && !mayStart(service, service.specVersion) ? this.waitsFor(service) : '',
     })
-    change.warnings.push(...warnOfRivals(this.after, service))
+    change.warnings.push(...warnOfRivals(this.after, service), ...ofGroup)
     if (!old || replaced.length > 0) change.warnings.push(...warnOfAnonymousDatabases(service))
     if (old && change.hasVolumes && updateRisksData(this.after, old, tasks)) change.risksData = true
     if (!old && warnOfReplacedDirectories(this.after, service).length > 0) change.risksData = true
@@ -135,7 +151,11 @@ export class Forecast {
     if (!old) return true
     const task = this.newTask(service, placeOf(service, old))
     const pipeline = new Pipeline(task, [...defaultFilters, volumeHomeFilter(this.homes)])
-    const nodes = isGlobal(service) ? [this.nodes.get(old.nodeId)] : this.nodes.all()
+    const own = this.nodes.get(old.nodeId)
+    // A replica of `skep deploy` rather stops first than leaves its node.
+    const stays =
+      own && service.spec.defaults && hasRoomSoon(this.after, task, own, this.filters) && takesTasks(own.node)
+    const nodes = isGlobal(service) || stays ? [own] : this.nodes.all()
     return nodes.some((node) => node !== undefined && pipeline.accepts(node))
   }
 
@@ -157,8 +177,11 @@ export class Forecast {
     if (withoutAddress !== '') return withoutAddress
     const decision =
       task.nodeId === ''
-        ? place([task], this.nodes.all(), defaultFilters, 0, seededRng(1), undefined, undefined, this.homes)[0]
+        ? place([task], this.nodes.all(), this.filters, 0, seededRng(1), undefined, undefined, this.homes, (one) =>
+            this.projects.place(one),
+          )[0]
         : confirm(task, this.nodes.get(task.nodeId), defaultFilters)
+    this.lastNodeId = decision?.nodeId ?? ''
     if (!decision || decision.nodeId !== undefined) return ''
     if (
       placeOnDrainedNode(this.after, task, {
@@ -177,7 +200,7 @@ export class Forecast {
     const endpoint = service.spec.endpoint ?? { mode: 'vip', ports: [] }
     return {
       ...made,
-      meta: service.meta,
+      meta: { ...service.meta, createdAtMs: factory.nowMs() },
       networks: service.spec.task.networks.flatMap(({ target }) => {
         const network = this.after.get('network', target)
         return network ? [{ network, addresses: [], aliases: [], driverOptions: {} }] : []

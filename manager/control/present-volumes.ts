@@ -6,6 +6,7 @@ import { nodeName, type Node } from '#model/node.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { Service } from '#model/service.js'
+import { replicasShareData } from '#model/stacks/task-groups.js'
 import type { ChangeDeps } from './deps.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { isWellFormed } from '../specs/admit.js'
@@ -126,7 +127,10 @@ function unknownVolumes(tx: ReadTx, service: NewService): { volume: string; slot
   const slots = Array.from({ length: Math.min(slotsMax, Math.max(1, count)) }, (_, at) => at + 1)
   return slots.flatMap((slot) =>
     localVolumesOf(volumeUserOf(service, slot))
-      .filter(({ name, isPerSlot }) => (isPerSlot || count <= 1) && !isKnown(name))
+      .filter(
+        ({ name, isPerSlot }) =>
+          (isPerSlot || count <= 1 || (slot === 1 && replicasShareData(service.spec))) && !isKnown(name),
+      )
       .map(({ name }) => ({ volume: name, slot })),
   )
 }

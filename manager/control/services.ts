@@ -16,6 +16,7 @@ import { runNow } from '../activities/schedules/runs.js'
 import { promoteCanary } from '../orchestrator/rules/canary-phases.js'
 import { resolveOwn } from '../specs/access/refusal.js'
 import { checkServiceAccess } from '../specs/access/services.js'
+import { withMarkOfStack } from '../specs/defaults/mark.js'
 import { fileOfDeployed } from '../specs/replaced-services.js'
 import { createService, removeService, rollBackService, updateService } from '../specs/services.js'
 import type { Origin, Written } from '../specs/write-spec.js'
@@ -130,7 +131,7 @@ export class ServiceControl {
   /** Asks the nodes about the service's volumes and ports. */
   private async survey(id: ServiceId, spec: ServiceSpec, actor: Actor): Promise<Survey> {
     const [ofVolumes, ofPorts] = await Promise.all([
-      surveyVolumes(this.deps, [{ id, spec }]),
+      surveyVolumes(this.deps, [{ id, spec: withMarkOfStack(this.deps.store.view(), spec) }]),
       warnOfHeldPorts(this.deps, [spec], actor),
     ])
     return { ...ofVolumes, portWarnings: ofPorts.get(spec.name) ?? [] }

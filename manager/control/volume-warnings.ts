@@ -12,6 +12,7 @@ import { isJobMode, UpdateOrder, type Service, type ServiceSpec } from '#model/s
 import { clusterOf } from '#model/services/service-cluster.js'
 import { countSleepingSlots } from '#model/services/sleep.js'
 import { replacedPathLabel } from '#model/stacks/project-paths.js'
+import { replicasShareData } from '#model/stacks/task-groups.js'
 import { isPlaced } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
@@ -87,7 +88,9 @@ function findSharedUses(tx: ReadTx, service: Service): Map<string, string> {
   const warnings = new Map<string, string>()
   for (const { name, isPerSlot, readOnly } of localVolumesOf(volumeUserOf(service, 1))) {
     if (ownLocation(tx, service, name)?.kind === 'mounted') continue
-    if (replicas > 1 && !isPerSlot)
+    const isShared = replicas > 1 && !isPerSlot
+    if (isShared && replicasShareData(atLargestScale(spec))) continue
+    if (isShared)
       warnings.set(
         `replicas ${name}`,
         `the ${replicas} replicas of ${spec.name} use the local volume ${name}, which is not shared between nodes. Replicas on different nodes see different data, and replicas on one node open the same files. For files that all need, such as uploads, use one replica, an NFS volume or object storage. For data of each replica's own, put {{.Task.Slot}} into its name. For a cache, set --volume-policy fresh`,
@@ -162,6 +165,8 @@ export function warnOfReplacedDirectories(tx: ReadTx, service: Service): string[
 
 function warnOfStrayJobs(tx: ReadTx, service: Service): string[] {
   const { spec } = service
+  // The job gets a node that suits its whole group.
+  if (replicasShareData(spec)) return []
   return boundVolumes(tx, service, volumeUserOf(service, 1)).flatMap(({ name }) => {
     const job = ownLocation(tx, service, name) ? undefined : findStrayJob(tx, name, spec)
     if (!job) return []

@@ -1,5 +1,8 @@
+import { getOrCreate } from '#base/get-or-create.js'
 import { boundPathsOf, findingOf } from '#model/data/bound-paths.js'
 import { Availability, NodeState } from '#model/node.js'
+import type { Service } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 import type { Filter } from './filters/filter.js'
 import { readyFilter } from './filters/ready.js'
@@ -8,6 +11,7 @@ import { confirm, type Decision } from './place.js'
 import type { VolumeSet } from './volume-set.js'
 import { findLackingNode } from '../data/rules/path-holds.js'
 import { findSurveyed, refreshPaths, type SurveyDeps } from '../data/rules/path-survey.js'
+import { StackGroups } from '../data/rules/stack-groups.js'
 import { lastStarted } from '../data/rules/volume-homes.js'
 import type { Jobs } from '../store/loop-jobs.js'
 import type { Loop } from '../store/loop-scope.js'
@@ -17,7 +21,7 @@ import type { ReadTx } from '../store/store.js'
 /** Has the nodes asked about a task's paths just before it is placed, because files come and go without notice. */
 export class PathChecks {
   private checkedIds = new Set<string>()
-  private readonly jobs: Jobs<string>
+  private readonly jobs: Jobs<[string, ...string[]]>
 
   /** `onChecked` is called when the tasks of a service should be tried again. */
   constructor(
@@ -26,22 +30,33 @@ export class PathChecks {
     onChecked: (serviceId: string) => void,
   ) {
     this.jobs = loop.jobs({
-      run: (serviceId) => this.check(serviceId),
-      onFailure: (service, err) => deps.log.warn('cannot record the paths that nodes lack', { service, err }),
+      run: (serviceIds) => this.check(serviceIds),
+      onFailure: ([service], err) => deps.log.warn('cannot record the paths that nodes lack', { service, err }),
       pauseMs: () => 1_000,
-      onEnd: onChecked,
+      onEnd: ([serviceId]) => onChecked(serviceId),
     })
   }
 
   /** The tasks that have to wait for answers. Their questions are under way afterwards. */
   holdBack(tasks: readonly Task[]): Set<Task> {
     const view = this.deps.store.view()
+    const groups = new StackGroups(view)
     const unchecked = tasks.filter(
-      (task) => task.nodeId === '' && !this.checkedIds.has(task.id) && boundPathsOf(task).length > 0,
+      (task) =>
+        task.nodeId === '' && !this.checkedIds.has(task.id) && (task.hasDefaults || boundPathsOf(task).length > 0),
     )
-    const serviceIds = [...new Set(unchecked.map(({ serviceId }) => serviceId))].filter((id) => findSurveyed(view, id))
-    for (const id of serviceIds) this.jobs.start(id, id)
-    return new Set(unchecked.filter(({ serviceId }) => serviceIds.includes(serviceId)))
+    const newcomers = new Map<string, string[]>()
+    const serviceIds = new Set(unchecked.map(({ serviceId }) => serviceId))
+    for (const id of serviceIds) {
+      const service = groups.serviceOf({ serviceId: id })
+      const stack = service?.spec.labels[stackLabel] ?? ''
+      const others = service
+        ? getOrCreate(newcomers, stack, () => listNewcomers(view, groups.servicesBeside(service)))
+        : []
+      if (others.length > 0 || findSurveyed(view, id)) this.jobs.start(id, [id, ...others])
+      else serviceIds.delete(id)
+    }
+    return new Set(unchecked.filter(({ serviceId }) => serviceIds.has(serviceId)))
   }
 
   forget(taskId: string): void {
@@ -53,12 +68,18 @@ export class PathChecks {
     this.checkedIds = new Set()
   }
 
-  private async check(serviceId: string): Promise<void> {
+  private async check([serviceId, ...others]: [string, ...string[]]): Promise<void> {
     const { checkedIds, deps } = this
     const tasks = deps.store.view().tasksByService(serviceId)
-    await refreshPaths(deps, [serviceId])
+    await refreshPaths(deps, [serviceId, ...others])
     for (const { id, nodeId } of tasks) if (nodeId === '') checkedIds.add(id)
   }
+}
+
+/** The first task of a stack decides the node for all, so the paths of its other services have to be known by then. */
+function listNewcomers(tx: ReadTx, stack: readonly Service[]): string[] {
+  const hasBegun = ({ id }: Service): boolean => tx.tasksByService(id).some(({ nodeId }) => nodeId !== '')
+  return stack.some(hasBegun) ? [] : stack.flatMap(({ id }) => findSurveyed(tx, id)?.id ?? [])
 }
 
 /** A drain leaves a task with its paths, so its successor gets that node too if it finds no other. */

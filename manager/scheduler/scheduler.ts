@@ -22,6 +22,7 @@ import { stackLabel } from '#model/stacks/stack.js'
 import { waitForRestore } from '../backups/rules/restore-gates.js'
 import { withCheckedImage } from './checked-image.js'
 import type { Filter } from './filters/filter.js'
+import { namespacesFilter } from './filters/namespaces.js'
 import { volumeHomeFilter } from './filters/volume-home.js'
 import { volumesFilter } from './filters/volumes.js'
 import { placeMember } from './members-apart.js'
@@ -30,6 +31,7 @@ import { OneOffWaits } from './one-off-waits.js'
 import { PathChecks, placeOnDrainedNode } from './path-checks.js'
 import { defaultFilters } from './pipeline.js'
 import { confirm, place, type Decision, type PlaceAmong } from './place.js'
+import { ProjectPlacer } from './project-placer.js'
 import { ReturningNodes } from './returning-nodes.js'
 import { Succession } from './succession.js'
 import { inTurns } from './turns.js'
@@ -98,7 +100,11 @@ export class Scheduler implements LoopHandler {
     this.nodes = new NodeSet()
     this.oneOffs = new OneOffWaits()
     this.volumes = this.newVolumes()
-    this.filters = [...defaultFilters, volumesFilter(this.volumes)]
+    this.filters = [
+      ...defaultFilters,
+      volumesFilter(this.volumes),
+      namespacesFilter(() => this.deps.store.view(), this.nodes),
+    ]
     this.queue.clear()
     this.stuck.clear()
     this.decided.clear()
@@ -158,12 +164,15 @@ export class Scheduler implements LoopHandler {
       change.table === 'volumeMove' ||
       change.table === 'directoryLocation'
     ) {
-      this.retry((task) => hasData(task) || boundPathsOf(task).length > 0)
+      this.retry((task) => mayFollowData(task) || boundPathsOf(task).length > 0)
     } else if (change.table === 'service' && change.action !== 'create') {
       const { id, spec, specVersion } = change.object
       // Its volume policy or its number of replicas may have changed, also for services that share its volumes.
       const hasMounts = [spec, change.old?.spec].some((one) => one?.task.container?.mounts.length)
-      if (hasMounts && (change.action === 'remove' || specVersion !== change.old?.specVersion)) this.retry(hasData)
+      if (hasMounts && (change.action === 'remove' || specVersion !== change.old?.specVersion))
+        this.retry(mayFollowData)
+      else if (spec.defaults && (change.action === 'remove' || specVersion !== change.old?.specVersion))
+        this.retry(({ serviceAnnotations }) => serviceAnnotations.labels[stackLabel] === spec.labels[stackLabel])
       else if (change.object.replaces?.names.length !== change.old?.replaces?.names.length) this.retry(hasData)
       // It may have become its turn.
       if (spec.before || change.old?.startOrder !== change.object.startOrder)
@@ -205,6 +214,18 @@ export class Scheduler implements LoopHandler {
     const { nodes, volumes } = this
     const { store, clock, rng } = this.deps
     const homes = new VolumeHomes(store.view())
+    const projects = new ProjectPlacer(
+      {
+        homes,
+        nodes,
+        filters,
+        lastingFilters: this.filters,
+        volumes,
+        nowMs: clock.nowMs(),
+        monotonicMs: clock.monotonicMs(),
+      },
+      (delayMs) => this.loop.wakeWithin('awaited node', delayMs, () => this.retry()),
+    )
     return place(
       tasks,
       nodes.all(),
@@ -214,7 +235,7 @@ export class Scheduler implements LoopHandler {
       nodes.loads,
       volumes,
       homes,
-      this.chooser(),
+      this.chooser(projects),
     ).map(
       (decision) =>
         (decision.nodeId === undefined && placeOnDrainedNode(homes.view, decision.task, { nodes, filters, volumes })) ||
@@ -222,15 +243,17 @@ export class Scheduler implements LoopHandler {
     )
   }
 
-  /** Keeps the members of clusters apart, and wakes other services on a node that has their image. */
-  private chooser(): (task: Task, placeAmong: PlaceAmong) => Decision | undefined {
+  /** Keeps the members of clusters apart and projects together, and wakes other services on a node that has their image. */
+  private chooser(projects: ProjectPlacer): (task: Task, placeAmong: PlaceAmong) => Decision | undefined {
     const { store, holdersOf } = this.deps
     const tx = store.view()
     const swarm = { tx, hosts: new MemberHosts(tx), nodes: this.nodes }
     return (task, placeAmong) => {
       const ofMember = placeMember(swarm, task, placeAmong)
-      if (ofMember || !holdersOf) return ofMember
-      const holders = nodesToWakeOn(tx, task, holdersOf).flatMap((id) => this.nodes.get(id) ?? [])
+      if (ofMember) return ofMember
+      const holders = (holdersOf ? nodesToWakeOn(tx, task, holdersOf) : []).flatMap((id) => this.nodes.get(id) ?? [])
+      const ofProject = projects.place(task, holders)
+      if (ofProject) return ofProject
       const decision = holders.length > 0 ? placeAmong(holders) : undefined
       return decision?.nodeId === undefined ? undefined : decision
     }
@@ -444,11 +467,20 @@ function isUsable(volume: Volume | undefined): boolean {
 /** Whether a move has paused or switched the task's volumes since the node was chosen. */
 function isOvertakenByMove(tx: ReadTx, task: Task, nodeId: string): boolean {
   if (movesConcerning(tx, task).length === 0) return false
-  return waitForMove(tx, task) !== undefined || new VolumeHomes(tx).of(task).some((home) => home.nodeId !== nodeId)
+  const homes = new VolumeHomes(tx)
+  return (
+    waitForMove(tx, task) !== undefined ||
+    [...homes.of(task), ...homes.followedBy(task)].some((home) => home.nodeId !== nodeId)
+  )
 }
 
 function hasData(task: Task): boolean {
   return dataOf(task).length > 0
+}
+
+/** A task without data may belong to a group that has some. */
+function mayFollowData(task: Task): boolean {
+  return hasData(task) || task.serviceAnnotations.labels[stackLabel] !== undefined
 }
 
 function* chunks<T>(items: readonly T[]): Generator<T[]> {

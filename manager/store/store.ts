@@ -52,6 +52,8 @@ export interface ReadTx {
    * case), or one that gives this name an own certificate.
    */
   servicesWithRoute(by: 'any' | 'address' | 'secret' | 'certificate', key: string, limit?: number): Service[]
+  /** The services with the label of this stack, including its helper jobs. */
+  servicesInStack(stack: string): Service[]
   /** The services whose `clusterOf` has this key. */
   servicesInCluster(key: string): Service[]
   /** The services that wait until the service with this name has completed. */

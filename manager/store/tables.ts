@@ -24,6 +24,7 @@ import type { Meta } from '#model/object.js'
 import type { Problem, ServiceRestarts } from '#model/monitoring/problem.js'
 import type { Config, Secret } from '#model/secret.js'
 import { awaitedNamesOf, type Service, type TaskSpec } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import type { Stack, StackEntry } from '#model/stacks/stack-record.js'
 import type { StackSource } from '#model/stacks/stack-source.js'
 import { clusterOf } from '#model/services/service-cluster.js'
@@ -131,6 +132,10 @@ const tables = {
           ]
         },
         isUnchanged: (old, next) => old.spec === next.spec && old.canary === next.canary,
+      },
+      stack: {
+        keysOf: ({ spec }) => [spec.labels[stackLabel] ?? []].flat(),
+        isUnchanged: (old, next) => old.spec === next.spec,
       },
       cluster: {
         keysOf: ({ spec }) => [clusterOf(spec)?.key ?? []].flat(),

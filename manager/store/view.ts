@@ -2,6 +2,7 @@ import type { VolumeMove } from '#model/data/volume-move.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
 import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 import { idsIn, idsNamed, type State } from './state.js'
 import type { ReadTx, TableName, Tables } from './store.js'
@@ -78,6 +79,12 @@ export class View implements ReadTx {
     return idsIn(this.state, 'service', 'uses', indexKey(table, id)).flatMap(
       (found) => this.get('service', found) ?? [],
     )
+  }
+
+  servicesInStack(stack: string): Service[] {
+    const services = idsIn(this.state, 'service', 'stack', stack).flatMap((id) => this.get('service', id) ?? [])
+    // A label may have the index's separator, and begin with the name of another stack.
+    return services.filter(({ spec }) => spec.labels[stackLabel] === stack)
   }
 
   servicesInCluster(key: string): Service[] {

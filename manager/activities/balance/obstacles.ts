@@ -5,8 +5,10 @@ import { passingObstacles, rebalanceLabel, rebalanceModeOf, type MoveFailures } 
 import { RestartCondition, type Service } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
+import { describeTie, isSingleOfProject } from '#model/stacks/task-groups.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { StackGroups } from '../../data/rules/stack-groups.js'
 import { hasVolumeEach } from '../../orchestrator/rules/stop-budget.js'
 import { isTaskDirty } from '../../orchestrator/task-factory.js'
 import type { ReadTx } from '../../store/store.js'
@@ -42,7 +44,10 @@ export function findObstacle(
   wanted: readonly Task[],
   occasion: Occasion,
 ): Obstacle | undefined {
-  const reason = findLastingObstacle(service) ?? findDataObstacle(wanted.flatMap(dataOf))
+  const reason =
+    findLastingObstacle(service) ??
+    findDataObstacle(wanted.flatMap(dataOf)) ??
+    findProjectObstacle(tx, service, wanted, occasion)
   if (reason !== undefined) return { reason, isTemporary: false }
   const passing = findTemporaryObstacle(tx, service, wanted, occasion, !occasion.isForReboot)
   return passing === undefined ? undefined : { reason: passing, isTemporary: true }
@@ -69,6 +74,28 @@ export function findLastingObstacle(service: Service): string | undefined {
     return 'it has a fixed address, which two tasks cannot share'
   if (task.restart?.condition === RestartCondition.none) return 'its restart condition is none'
   return undefined
+}
+
+/** A move would tear a group or a project apart, and a replica of `skep deploy` would lose its own files for a reboot. */
+function findProjectObstacle(
+  tx: ReadTx,
+  service: Service,
+  wanted: readonly Task[],
+  { isForReboot }: Occasion,
+): string | undefined {
+  const { id, spec } = service
+  if (!spec.defaults) return undefined
+  const groups = new StackGroups(tx)
+  const tie = groups.of(volumeUserOf(service, 1))?.ties.find(({ owner, user }) => owner.id === id || user.id === id)
+  if (tie) return `it shares ${describeTie(tie)} with ${(tie.owner.id === id ? tie.user : tie.owner).spec.name}`
+  if (rebalanceModeOf(spec.labels) === 'auto') return undefined
+  const isSingle = isSingleOfProject(spec)
+  // Replicas that are all on one node move, or the reboot would be an outage.
+  if (isForReboot && (isSingle || new Set(wanted.map(({ nodeId }) => nodeId)).size > 1))
+    return 'it keeps its own files on its node'
+  const hasOthers =
+    isSingle && groups.servicesBeside(service).some((one) => one.id !== id && isSingleOfProject(one.spec))
+  return hasOthers ? 'it stays with the other services of its stack' : undefined
 }
 
 function findDataObstacle(all: readonly TaskData[]): string | undefined {

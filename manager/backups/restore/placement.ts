@@ -3,11 +3,13 @@ import { nameSource, type RestoreOrder, type RestorePart, type ServiceSlot } fro
 import { localVolumesOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { keepsData, writtenDataOf } from '#model/data/task-data.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
+import type { Service } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { GroupPlacer } from '../../data/moves/group-placer.js'
 import type { VolumeGroup } from '../../data/moves/groups.js'
 import { findUncleanTarget } from '../../data/moves/takeovers.js'
 import { keepsItsFiles } from '../../data/rules/directory-homes.js'
+import { StackGroups } from '../../data/rules/stack-groups.js'
 import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
 import { membersOf } from '../../stacks/rules/members.js'
 import type { ReadTx } from '../../store/store.js'
@@ -81,7 +83,9 @@ export class DataPlacer {
     const exclude = (node: Node): Refusal | undefined => this.exclude(unit, node, false)
     const fits = (node: Node): boolean => !exclude(node) && !this.placer.findRefusal(group, node)
     const ready = this.before.list('node').filter(({ status }) => status.state === NodeState.ready)
-    const node = group.slots.length > 0 ? this.placer.chooseNode(group, exclude) : (ready.find(fits) ?? 'none is free')
+    const node =
+      this.findNodeOfProject(group, exclude) ??
+      (group.slots.length > 0 ? this.placer.chooseNode(group, exclude) : (ready.find(fits) ?? 'none is free'))
     if (typeof node !== 'string') return this.assign(unit, node)
     const what = unit.names.join(', ')
     // A global service has data for each host, so a smaller swarm has no use for some of it.
@@ -93,6 +97,29 @@ export class DataPlacer {
     this.notes.push(
       `${what} of ${unit.groups[0]?.saved.nodeName} is not restored, because each node has its own data of that name`,
     )
+  }
+
+  /** The node to which other data of its group or project has gone, or else one with room for the whole of that. */
+  private findNodeOfProject(group: VolumeGroup, exclude: (node: Node) => Refusal | undefined): Node | undefined {
+    const groups = new StackGroups(this.after)
+    const own = group.slots.map(({ service }) => service)
+    const tied = own.flatMap(({ id }) => groups.of({ serviceId: id })?.services ?? [])
+    const project = own[0] ? groups.listKeptTogether(own[0]) : []
+    if (!own.some((service) => project.includes(service))) return undefined
+    const nodesOf = (services: readonly Service[]): Node[] =>
+      [...this.nodes].flatMap(([{ users }, node]) =>
+        users.some((user) => services.some(({ spec }) => spec.name === user.service)) ? node : [],
+      )
+    const fits = (node: Node): boolean => !exclude(node) && !this.placer.findRefusal(group, node)
+    const beside = [...nodesOf(tied), ...nodesOf(project)].find(fits)
+    if (beside) return beside
+    for (const services of [project, tied]) {
+      const others = [...new Set(services)].filter((service) => !own.includes(service))
+      const companions = others.map((service) => ({ service, slot: 1, volumes: [] }))
+      const node = this.placer.chooseNode({ ...group, companions }, exclude)
+      if (typeof node !== 'string') return node
+    }
+    return undefined
   }
 
   /** A node with data that the tasks keep, because the restore does not replace it. */

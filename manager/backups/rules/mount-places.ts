@@ -9,9 +9,10 @@ import { nodeName } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { fillIn, taskTemplateValues } from '#model/services/task-template-values.js'
 import type { Task } from '#model/task.js'
+import { replicasShareData } from '#model/stacks/task-groups.js'
 import { TaskState } from '#model/task-state.js'
 import { findDirectoryHome, singleWriterDataOf } from '../../data/rules/directory-homes.js'
-import { hasStarted, lastStarted, ownLocation } from '../../data/rules/volume-homes.js'
+import { hasStarted, lastStarted, slotLocation } from '../../data/rules/volume-homes.js'
 import { memberKeyOf } from '../../orchestrator/rules/members.js'
 import { matchesPlacement } from '../../orchestrator/rules/placement.js'
 import type { ReadTx } from '../../store/store.js'
@@ -80,8 +81,10 @@ function findPlace(
   const name = lasting?.name ?? (task && fillInSource(tx, mount, task))
   if (!name) return undefined
   const source = toSource(mount, name)
-  const location = mount.type === 'volume' ? ownLocation(tx, service, name) : undefined
-  const isLocated = location?.kind !== 'mounted' && (location?.slot === slot || slotCountOf(service.spec) === 1)
+  const location = mount.type === 'volume' ? slotLocation(tx, service, name, slot) : undefined
+  const isLocated =
+    location?.kind !== 'mounted' &&
+    (location?.slot === slot || slotCountOf(service.spec) === 1 || replicasShareData(service.spec))
   const written = singleWriterDataOf(service, user).find((data) => data.source === (source.path ?? name))
   const directory = written && findDirectoryHome(tx, service, written)
   const isState = mayHoldState({ place: source.path ?? '', target: mount.target })

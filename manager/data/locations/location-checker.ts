@@ -2,6 +2,7 @@ import { volumeLocationId, type VolumeLocation, type VolumeReport } from '#model
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import { isSurplus } from './stray-replicas.js'
 import { batch } from '../../store/batch.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
@@ -24,7 +25,8 @@ const withoutNodeMaxMs = 7 * 24 * 3_600_000
 /**
  * Asks nodes about the volumes of the records, and records their identity and size.
  * A new record may turn out to be for a share that was created on the node.
- * The record of a removed service is deleted once the volume is gone, or a week after its node.
+ * The record of a removed service is deleted once the volume is gone, or a week after its node. So is that of a split
+ * volume, once a user has removed this part of it.
  */
 class LocationChecker implements LoopHandler {
   readonly name = 'volume location checker'
@@ -132,6 +134,7 @@ function recordReport(tx: WriteTx, record: VolumeLocation, { kind, data, wasRemo
   // The target of a move has the record a moment before it has the volume.
   if (isGone && isOfRemovedService(tx, record) && tx.movesOfVolume(record.volume).length === 0)
     return tx.remove('volumeLocation', record.id)
+  if (isGone && isSurplus(tx, record)) return tx.remove('volumeLocation', record.id)
   let next: VolumeLocation = known && (isGone || kind === 'mounted') ? withoutData : record
   if (record.kind === 'unchecked') next = { ...next, kind: kind === 'mounted' ? 'mounted' : 'local' }
   if (data) next = withVolumeData(next, data)

@@ -1,11 +1,13 @@
 import { localVolumeMounts, slotCountOf, type LocalVolume } from '#model/data/local-volumes.js'
-import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
+import { strayLocationId, volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { NodeId } from '#model/ids.js'
 import { nodeName } from '#model/node.js'
 import type { Service } from '#model/service.js'
+import { replicasShareData } from '#model/stacks/task-groups.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { chooseFirstReplica, recordStrays } from './stray-replicas.js'
 import { batch } from '../../store/batch.js'
 import type { Steps } from '../../store/steps.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
@@ -60,13 +62,13 @@ class LocationRecorder implements LoopHandler {
     const slots = [...this.due].flatMap(([serviceId, some]) => {
       const service = store.view().get('service', serviceId)
       // Right after scaling down, an only replica may have thousands of slots. One look covers them all.
-      return (service && isSingle(service) ? [undefined] : [...some]).map((slot) => ({ serviceId, slot }))
+      return (service && hasOnePlace(service) ? [undefined] : [...some]).map((slot) => ({ serviceId, slot }))
     })
     this.due.clear()
     await batch(store, slots, (tx, { serviceId, slot }) => {
       const service = tx.get('service', serviceId)
       // If it was scaled meanwhile, that change makes it due again.
-      if (service && isSingle(service) === (slot === undefined))
+      if (service && hasOnePlace(service) === (slot === undefined))
         recordUses(tx, service, slot === undefined ? tx.tasksByService(serviceId) : tx.tasksBySlot(serviceId, slot))
     })
   }
@@ -83,8 +85,9 @@ class LocationRecorder implements LoopHandler {
   }
 }
 
-function isSingle({ spec }: Service): boolean {
-  return (slotCountOf(spec) ?? 0) <= 1
+/** Whether several slots may have used one volume, so that they have to be looked at together. */
+function hasOnePlace({ spec }: Service): boolean {
+  return (slotCountOf(spec) ?? 0) <= 1 || replicasShareData(spec)
 }
 
 function recordUses(tx: WriteTx, service: Service, candidates: readonly Task[]): void {
@@ -99,9 +102,20 @@ function recordUses(tx: WriteTx, service: Service, candidates: readonly Task[]):
     }
   }
   for (const { volume, tasks } of users.values()) {
-    const wantedSlots = new Set(tasks.filter(isRunningOrAboutTo).map((task) => task.slot))
-    const last = wantedSlots.size <= 1 ? lastStarted(tasks) : undefined
-    if (last) recordUse(tx, service, volume, last)
+    const atHome = tasks.filter(
+      ({ slot }) => !tx.get('volumeLocation', strayLocationId(volume.name, service.spec.name, slot)),
+    )
+    const isShared = !volume.isPerSlot && replicasShareData(service.spec)
+    const isNew = ownLocation(tx, service, volume.name) === undefined
+    if (isShared && (slotCountOf(service.spec) ?? 0) > 1) {
+      const first = isNew ? chooseFirstReplica(tx, volume.name, atHome) : undefined
+      if (first) recordUse(tx, service, volume, first)
+    } else {
+      const wantedSlots = new Set(atHome.filter(isRunningOrAboutTo).map((task) => task.slot))
+      const last = wantedSlots.size <= 1 ? lastStarted(atHome) : undefined
+      if (last) recordUse(tx, service, volume, last)
+    }
+    if (isShared) recordStrays(tx, service, volume.name, tasks, isNew)
   }
 }
 

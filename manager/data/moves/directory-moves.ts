@@ -10,6 +10,7 @@ import { nodeName, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { replacedPathLabel } from '#model/stacks/project-paths.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { replicasShareData } from '#model/stacks/task-groups.js'
 import { isPlaced, isWanted } from '#model/task.js'
 import { matchesPlacement } from '../../orchestrator/rules/placement.js'
 import { replaceTaskSpecs } from '../../specs/rules/replace-task-specs.js'
@@ -108,7 +109,7 @@ function findUserProblem(tx: ReadTx, service: Service, move: DirectoryMove, owne
   const isConstrained =
     Boolean(spec.task.placement?.constraints.length) &&
     tx.list('node').every((node) => node.id === move.node.id || !matchesPlacement(spec.task.placement, node))
-  if (slotCount > 1 && !isConstrained)
+  if (slotCount > 1 && !isConstrained && !replicasShareData(spec))
     return `${spec.name} has ${slotCount} replicas, which would get empty volumes on other nodes. Scale it to 1, or constrain it to ${nodeName(move.node)}`
   if (tx.tasksByService(service.id).some((task) => isWanted(task) && isPlaced(task) && task.nodeId !== move.node.id))
     return `${spec.name} also runs on another node, with the directory of that node. Scale it to 1 first`

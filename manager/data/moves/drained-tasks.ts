@@ -6,8 +6,9 @@ import { conditionAllows } from '#model/services/restart-policy.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { allSlotsOf } from './groups.js'
 import { MovePlanner } from './plan.js'
-import { staysForPaths } from '../../orchestrator/drain-holds.js'
+import { findHeldTask } from '../../orchestrator/drain-holds.js'
 import type { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
 import { isDraining, isWanted } from '../../orchestrator/slots.js'
 import type { ReadTx } from '../../store/store.js'
@@ -30,14 +31,14 @@ export function foreseeDrain(tx: ReadTx, node: Node): { tasks: PlannedTasksJson[
   const movesBySlot = new Map(
     planner.groups.flatMap((group) => {
       const move = planner.chooseDrainTarget(group)
-      return group.slots.map(({ service, slot }) => [`${service.id}.${slot}`, move] as const)
+      return allSlotsOf(group).map(({ service, slot }) => [`${service.id}.${slot}`, move] as const)
     }),
   )
   const fateOf = (task: Task, service: Service): Fate | undefined => {
     const { kind } = service.spec.mode
     if (kind === 'global' || kind === 'globalJob') return { Outcome: 'stop', Reason: 'the service is global' }
     const move = movesBySlot.get(`${service.id}.${task.slot}`)
-    const hold = staysForPaths(tx, task) ? explainHold(tx, task) : undefined
+    const hold = explainStay(tx, task)
     if (hold) return { Outcome: 'stay', Reason: hold.join('. ') }
     if (move) {
       const isUnderWay = move.volumes.some((name) =>
@@ -70,9 +71,14 @@ export function describeHeldTasks(tx: ReadTx, nodeId: string): string[] {
   const node = tx.get('node', nodeId)
   if (!node || !isDraining(node)) return []
   return tx.tasksByNode(node.id).flatMap((task) => {
-    const hold = isWanted(task) && !staysForMove(tx, task) && staysForPaths(tx, task) && explainHold(tx, task)
+    const hold = isWanted(task) && !staysForMove(tx, task) && explainStay(tx, task)
     return hold
       ? `${task.serviceAnnotations.name}.${task.slot} keeps running on ${nodeName(node)}: ${hold.join('. ')}`
       : []
   })
+}
+
+function explainStay(tx: ReadTx, task: Task): [string, string] | undefined {
+  const held = findHeldTask(tx, task)
+  return held && explainHold(tx, held)
 }

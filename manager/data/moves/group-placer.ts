@@ -6,7 +6,16 @@ import { Availability, type Node } from '#model/node.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import type { Task } from '#model/task.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
-import { groupsOn, groupWith, involves, isNameInUse, slotHasTask, type BoundSlot, type VolumeGroup } from './groups.js'
+import {
+  allSlotsOf,
+  groupsOn,
+  groupWith,
+  involves,
+  isNameInUse,
+  slotHasTask,
+  type BoundSlot,
+  type VolumeGroup,
+} from './groups.js'
 import { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
 import { newTask } from '../../orchestrator/task-factory.js'
 import { nodeCount, type Filter, type Refusal } from '../../scheduler/filters/filter.js'
@@ -68,11 +77,13 @@ export class GroupPlacer {
   }
 
   /** The first reason why the node cannot have the volumes and run all their tasks. */
-  private refusal({ volumes, slots }: VolumeGroup, tasks: readonly Task[], info: NodeInfo): Refusal | undefined {
+  private refusal(group: VolumeGroup, tasks: readonly Task[], info: NodeInfo): Refusal | undefined {
     const { node } = info
     if (node.spec.availability !== Availability.active) return notActive
-    if (this.isNameTaken({ volumes, slots }, node.id)) return nameTaken
-    const idle = slots.filter((slot) => !this.hasTask(slot)).map((slot) => this.standIn(slot))
+    if (this.isNameTaken(group, node.id)) return nameTaken
+    const idle = allSlotsOf(group)
+      .filter((slot) => !this.hasTask(slot))
+      .map((slot) => this.standIn(slot))
     let refusal: Refusal | undefined
     // A slot without a task takes no room, but has to be able to run there later.
     for (const task of idle) refusal ??= this.pipelineOf(task).refusal(info)
@@ -122,8 +133,10 @@ export class GroupPlacer {
     return set
   }
 
-  private tasksOf({ slots }: VolumeGroup): Task[] {
-    return slots.filter((slot) => this.hasTask(slot)).map((slot) => this.standIn(slot))
+  private tasksOf(group: VolumeGroup): Task[] {
+    return allSlotsOf(group)
+      .filter((slot) => this.hasTask(slot))
+      .map((slot) => this.standIn(slot))
   }
 
   private hasTask({ service, slot }: BoundSlot): boolean {

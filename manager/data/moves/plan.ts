@@ -6,7 +6,7 @@ import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { explainClaim } from '../../backups/rules/restore-gates.js'
 import { GroupPlacer, notActive } from './group-placer.js'
-import { findPathProblem, groupsOn, groupWith, involves, type VolumeGroup } from './groups.js'
+import { allSlotsOf, findPathProblem, groupsOn, groupWith, involves, type VolumeGroup } from './groups.js'
 import { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
@@ -55,7 +55,9 @@ export class MovePlanner {
     moveId = '',
     readonly hosts = new MemberHosts(tx),
   ) {
-    this.groups = groupsOn(tx, source.id)
+    // The data on a failed disk is rescued in any case.
+    const groups = groupsOn(tx, source.id)
+    this.groups = hasFailedDisk(source) ? groups.map(({ volumes, slots }) => ({ volumes, slots })) : groups
     this.placer = new GroupPlacer(tx, moveId, hosts)
   }
 
@@ -66,15 +68,20 @@ export class MovePlanner {
 
   /** The slot with all that has to move along. It may have no volumes. */
   groupOf(service: Service, slot: number): VolumeGroup {
-    const found = this.groups.find(({ slots }) =>
-      slots.some((one) => one.service.id === service.id && one.slot === slot),
+    const found = this.groups.find((group) =>
+      allSlotsOf(group).some((one) => one.service.id === service.id && one.slot === slot),
     )
     return found ?? { volumes: [], slots: [{ service, slot, volumes: [] }] }
   }
 
   /** The move to the node that the scheduler would choose for a standby copy. `ofSource` explains why that is not the source. */
   chooseCopyTarget(group: VolumeGroup, excludedIds: readonly string[], ofSource: Refusal): PlannedMove {
-    return this.chooseTargetAmong(group, this.excluding(excludedIds, ofSource), 'copy')
+    const exclude = this.excluding(excludedIds, ofSource)
+    const planned = this.chooseTargetAmong(group, exclude, 'copy')
+    // A copy is worth having on a node to which not all companions could follow.
+    return planned.targetId === '' && group.companions
+      ? this.chooseTargetAmong({ ...group, companions: [] }, exclude, 'copy')
+      : planned
   }
 
   /** The move to the node that the scheduler would choose, but a member of a cluster rather stays away than shares a host. */
@@ -136,8 +143,9 @@ export class MovePlanner {
     return slots.some((slot) => hosts.othersOn(slot, target.id).length > 0 && hosts.prefersAbsence(slot, source.id))
   }
 
-  private sourceProblem({ volumes, slots }: VolumeGroup): string | undefined {
+  private sourceProblem(group: VolumeGroup): string | undefined {
     const { tx, source } = this
+    const [{ volumes }, slots] = [group, allSlotsOf(group)]
     const name = nodeName(source)
     if (source.status.state === NodeState.down)
       return `${name} is down. Bring it back${suggestCopies(tx, source.id, volumes[0] ?? '')}`
@@ -177,8 +185,9 @@ export class MovePlanner {
     return hasFailedDisk(this.source) ? undefined : findPathProblem(group, target)
   }
 
-  private describe({ volumes, slots }: VolumeGroup, target: Node | undefined, problem: string): PlannedMove {
-    const services = [...new Set(slots.map(({ service }) => service.spec.name))].sort()
+  private describe(group: VolumeGroup, target: Node | undefined, problem: string): PlannedMove {
+    const { volumes } = group
+    const services = [...new Set(allSlotsOf(group).map(({ service }) => service.spec.name))].sort()
     const targetId: NodeId | '' = target?.id ?? ''
     return {
       volumes,

@@ -8,7 +8,7 @@ import { NodeState } from '#model/node.js'
 import { ask, type AskDeps, type Question } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { describeNewVolume, directoryMoveOf, type DirectoryMove } from './directory-moves.js'
-import { groupsOn, groupWith } from './groups.js'
+import { allSlotsOf, groupsOn, groupWith } from './groups.js'
 import { sendImages } from './images.js'
 import { checkShares } from './node-checks.js'
 import type { Store } from '../../store/store.js'
@@ -144,8 +144,7 @@ export class MoveSteps {
   private async sendImages(): Promise<void> {
     const { sourceId, targetId, volumes } = this.move
     const view = this.deps.store.view()
-    const { slots } = groupWith(groupsOn(view, sourceId), volumes)
-    await sendImages(view, slots, {
+    await sendImages(view, allSlotsOf(groupWith(groupsOn(view, sourceId), volumes)), {
       allow: (id) => this.deps.allowImage(targetId, id),
       ask: (image) => this.ask(targetId, questions.moveImage, image),
     })

@@ -26,10 +26,11 @@ export function homeProblem(
   tx: ReadTx,
   homes: readonly VolumeHome[],
   node: Node | undefined,
-  task: VolumeUser,
+  waiting: VolumeUser,
 ): Failure | undefined {
   const [home] = homes
   if (!home) return undefined
+  const task = home.user ?? waiting
   const pending = homes.find(({ restore }) => restore)?.restore
   if (pending) return { kind: 'waiting', detail: pending.status, ...(pending.remedy && { remedy: pending.remedy }) }
   const name = home.nodeName
@@ -59,7 +60,7 @@ export function homeProblem(
 
 /** The failure of a task that waits for a node which has its data, and works. `state` keeps that node from taking it. */
 export function waitForHome(tx: ReadTx, task: VolumeUser, home: VolumeHome, state: string, remedy: string): Failure {
-  return describeWait(home, state, [remedy], listWaysToLeave(tx, task, home))
+  return describeWait(home, state, [remedy], listWaysToLeave(tx, home.user ?? task, home))
 }
 
 /** The remedy for a volume whose node is down or removed: the way back to its data, and then its newest copy. */

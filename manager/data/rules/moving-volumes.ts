@@ -9,10 +9,12 @@ import type { ReadTx } from '../../store/store.js'
 
 /* What moves of volumes mean for tasks. The orchestrator and the scheduler ask for every task, so the usual case is cheap. */
 
-/** The moves of volumes that have the names of the task's volumes, and of directories that it binds, on any node. */
+/** The moves of volumes with the names of those that the task has or follows, and of directories that it binds, on any node. */
 export function movesConcerning(tx: ReadTx, task: VolumeUser): VolumeMove[] {
-  if (!task.spec.container?.mounts.length || tx.count('volumeMove') === 0) return []
-  return [...localVolumesOf(task).flatMap(({ name }) => tx.movesOfVolume(name)), ...directoryMovesOf(tx, task)]
+  if (tx.count('volumeMove') === 0) return []
+  const followed = new VolumeHomes(tx).followedBy(task).map(({ volume }) => volume)
+  const names = new Set([...localVolumesOf(task).map(({ name }) => name), ...followed])
+  return [...[...names].flatMap((name) => tx.movesOfVolume(name)), ...directoryMovesOf(tx, task)]
 }
 
 function directoryMovesOf(tx: ReadTx, { spec }: VolumeUser): VolumeMove[] {
@@ -40,7 +42,9 @@ export function stopsForMove(tx: ReadTx, task: Task): boolean {
 /** Whether the task stays on its drained node, because a move will take it along or has broken off. */
 export function staysForMove(tx: ReadTx, task: Task): boolean {
   if (movesFromNodeOf(tx, task).length === 0) return false
-  return new VolumeHomes(tx).of(task).some(({ nodeId, outlastsDrain }) => outlastsDrain && nodeId === task.nodeId)
+  return new VolumeHomes(tx)
+    .requiredBy(task)
+    .some(({ nodeId, outlastsDrain }) => outlastsDrain && nodeId === task.nodeId)
 }
 
 function movesFromNodeOf(tx: ReadTx, task: Task): VolumeMove[] {
@@ -54,7 +58,7 @@ export function waitForMove(tx: ReadTx, task: VolumeUser): string | undefined {
   if (moves.length === 0) return undefined
   const ofDirectory = moves.find(({ directory }) => directory !== undefined)
   if (ofDirectory) return `waits until ${ofDirectory.directory} has become a volume`
-  for (const { volume, nodeId } of new VolumeHomes(tx).of(task)) {
+  for (const { volume, nodeId } of new VolumeHomes(tx).requiredBy(task)) {
     const move = moves.find(
       (one) => one.volumes.includes(volume) && nodeId === (one.phase === 'switched' ? one.targetId : one.sourceId),
     )

@@ -8,6 +8,7 @@ import { isSystemPath } from '#model/data/task-data.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
+import { replicasShareData } from '#model/stacks/task-groups.js'
 import { isWanted, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { findDirectoryHome, keepsItsFiles, singleWriterDataOf } from './directory-homes.js'
@@ -139,7 +140,8 @@ class PathJudge {
     const filledIds = this.modelIds.filter((id) => !['missing', 'empty'].includes(this.stateOn(id)))
     if (!this.needsContents || filledIds.length === 0) return undefined
     const { readOnly, isPerSlot } = this.use
-    if (readOnly || isPerSlot || this.isSingle || this.hasModel('share')) return []
+    if (readOnly || isPerSlot || this.isSingle || replicasShareData(this.service.spec) || this.hasModel('share'))
+      return []
     // Replicas that write to their nodes' disks may each have data of their own, so a new one may begin empty.
     const slots = [...this.lastIds].flatMap(([slot, nodeId]) => (filledIds.includes(nodeId) ? slot : []))
     return slots.length > 0 ? slots.sort((a, b) => a - b) : undefined

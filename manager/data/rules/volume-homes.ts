@@ -3,10 +3,11 @@ import {
   localVolumeMounts,
   localVolumesOf,
   slotCountOf,
+  volumeUserOf,
   type LocalVolume,
   type VolumeUser,
 } from '#model/data/local-volumes.js'
-import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
+import { isStrayLocation, strayLocationId, volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import { byCreation, keepsSourceInUse, type VolumeMove } from '#model/data/volume-move.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { PendingRestore } from '#model/data/volume-restore.js'
@@ -14,9 +15,11 @@ import type { NodeId } from '#model/ids.js'
 import { Availability, NodeState, type Node } from '#model/node.js'
 import { oneOffServiceId } from '#model/jobs/one-off.js'
 import type { Service } from '#model/service.js'
+import { replicasShareData } from '#model/stacks/task-groups.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { directoryHomeOf } from './directory-homes.js'
+import { ownerOfHelper, StackGroups } from './stack-groups.js'
 import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -31,6 +34,8 @@ export interface VolumeHome {
   outlastsDrain?: boolean
   /** Set in a restored swarm, until a node is known to have the data. */
   restore?: PendingRestore
+  /** Set if the task only follows this data: the member of its group that mounts it. */
+  user?: VolumeUser
 }
 
 /** A node on which some service has or had a volume. */
@@ -53,12 +58,17 @@ export class VolumeHomes {
   private readonly placed = new Map<string, Holder[]>()
   /** The holders that `holdersAmong` found, by the name of the volume. Many services may ask for the same one. */
   private readonly byTasks = new Map<string, Holder[]>()
+  /** The results of `lastUse` for volumes that all slots have, by service and volume. */
+  private readonly lastUses = new Map<string, Holder | undefined>()
+  readonly groups: StackGroups
 
   /** `planned` is a service, or a new spec of one, that is not in the view yet. */
   constructor(
     readonly view: ReadTx,
     private readonly planned?: Pick<Service, 'id' | 'spec'>,
-  ) {}
+  ) {
+    this.groups = new StackGroups(view)
+  }
 
   /** One for each volume that the task has to stay with, and that some node has. */
   of(task: VolumeUser): VolumeHome[] {
@@ -71,8 +81,24 @@ export class VolumeHomes {
     return home && { ...this.withCurrentName({ ...home, volume: home.source }), isRequired: home.isRequired }
   }
 
-  /** The homes that the task waits for: those of its volumes, and with an explicit policy that of its directory. */
+  /** The homes that the task waits for: those of its own data, or else those of its group. */
   requiredBy(task: VolumeUser): VolumeHome[] {
+    const own = this.ownHomesOf(task)
+    return own.length > 0 ? own : this.followedBy(task)
+  }
+
+  /** For a task that has no data on any node yet: the homes of its group, on the first node that its constraints allow. */
+  followedBy(task: VolumeUser): VolumeHome[] {
+    const group = this.groups.of(task)
+    if (!group || this.of(task).length > 0 || this.directoryOf(task)) return []
+    const homes = group.services
+      .map((service) => volumeUserOf(service, 1))
+      .flatMap((user) => this.ownHomesOf(user).map((home) => ({ ...home, user })))
+    const first = homes.find(({ nodeId }) => this.allows(task, nodeId))
+    return homes.filter(({ nodeId }) => nodeId === first?.nodeId)
+  }
+
+  private ownHomesOf(task: VolumeUser): VolumeHome[] {
     const directory = this.directoryOf(task)
     return directory?.isRequired ? [...this.of(task), directory] : this.of(task)
   }
@@ -107,9 +133,9 @@ export class VolumeHomes {
     const service = this.serviceOf(task)
     if (!service) return []
     return boundVolumes(this.view, service, task).flatMap((volume) => {
-      const record = ownLocation(this.view, service, volume.name)
+      const record = slotLocation(this.view, service, volume.name, task.slot)
       if (record?.kind === 'mounted') return []
-      const own = record ?? this.lastUse(task, volume)
+      const own = this.unrecordedStray(service, task, volume, record) ?? record ?? this.lastUse(task, volume)
       // A job, such as a migration or a backup, works on the data of a service, which may have moved since its last run.
       const isJob = service.spec.mode.kind === 'replicatedJob' || service.runs !== undefined
       if (own && !isJob) return { home: own }
@@ -117,7 +143,7 @@ export class VolumeHomes {
       const earlier = this.view.get('volumeLocation', volumeLocationId(volume.name, service.spec.name))
       const records = this.view
         .byIdPrefix('volumeLocation', volumeLocationId(volume.name), holdersMax)
-        .toSorted((a, b) => b.meta.version - a.meta.version)
+        .toSorted((a, b) => Number(isStrayLocation(a)) - Number(isStrayLocation(b)) || b.meta.version - a.meta.version)
       if (!own && (earlier ? [earlier] : records).some(({ kind }) => kind === 'mounted')) return []
       // Whether its constraints were meant to exclude a node that is gone, nobody can tell.
       if (earlier && !own && !this.view.get('node', earlier.nodeId)) return { home: earlier }
@@ -138,11 +164,29 @@ export class VolumeHomes {
   }
 
   private lastUse(task: VolumeUser, { name, isPerSlot }: LocalVolume): Holder | undefined {
-    const tasks = isPerSlot
-      ? this.view.tasksBySlot(task.serviceId, task.slot)
-      : this.view.tasksByService(task.serviceId)
+    if (isPerSlot) return this.lastUseAmong(this.view.tasksBySlot(task.serviceId, task.slot), name)
+    const key = `${task.serviceId} ${name}`
+    if (!this.lastUses.has(key))
+      this.lastUses.set(key, this.lastUseAmong(this.view.tasksByService(task.serviceId), name))
+    return this.lastUses.get(key)
+  }
+
+  private lastUseAmong(tasks: readonly Task[], name: string): Holder | undefined {
     const last = lastStarted(tasks.filter((one) => usesVolume(one, name)))
     return last && this.holder(name, last, last.nodeId as NodeId)
+  }
+
+  /** Replicas that were spread before they shared their data each stay with theirs, also until that is recorded. */
+  private unrecordedStray(
+    { spec }: Pick<Service, 'spec'>,
+    { serviceId, slot }: VolumeUser,
+    { name, isPerSlot }: LocalVolume,
+    record: VolumeLocation | undefined,
+  ): Holder | undefined {
+    if (isPerSlot || spec.mode.kind !== 'replicated' || spec.mode.replicas <= 1 || !replicasShareData(spec))
+      return undefined
+    const tasks = this.view.tasksBySlot(serviceId, slot)
+    return this.lastUseAmong(record ? tasks.filter((task) => runsAwayFrom(this.view, record, task)) : tasks, name)
   }
 
   private tasksWith(task: VolumeUser, { name, isPerSlot }: LocalVolume): Holder[] {
@@ -222,13 +266,30 @@ export function ownLocation(
   return record?.serviceId === service.id ? record : undefined
 }
 
+/** The record of the volume that this slot uses. A stray one also holds for a later service with the same name. */
+export function slotLocation(
+  tx: ReadTx,
+  service: Pick<Service, 'id' | 'spec'>,
+  volume: string,
+  slot: number,
+): VolumeLocation | undefined {
+  return tx.get('volumeLocation', strayLocationId(volume, service.spec.name, slot)) ?? ownLocation(tx, service, volume)
+}
+
+/** Whether the task is at work on another node than the record names, and no move has left it there. */
+export function runsAwayFrom(tx: ReadTx, { volume, nodeId }: VolumeLocation, task: Task): boolean {
+  const runs = task.status.state === TaskState.running && task.desiredState <= TaskState.running
+  return runs && task.nodeId !== nodeId && !lastMoveFrom(tx, task.nodeId, volume)
+}
+
 /**
- * The task's volumes that have one place in the swarm: the volumes of a service with one replica, and the volumes of a
- * slot. If the service was scaled up from one replica, that replica's slot keeps its volume.
+ * The task's volumes that have one place in the swarm: the volumes of a service with one replica or with replicas that share
+ * their data, and the volumes of a slot. If another service was scaled up from one replica, that replica's slot keeps its volume.
  */
 export function boundVolumes(tx: ReadTx, service: Pick<Service, 'id' | 'spec'>, task: VolumeUser): LocalVolume[] {
   const slots = slotCountOf(service.spec)
   if (slots === undefined) return []
+  if (slots > 1 && replicasShareData(ownerOfHelper(tx, service).spec)) return localVolumesOf(task)
   return localVolumesOf(task).filter(
     ({ name, isPerSlot }) => isPerSlot || slots <= 1 || ownLocation(tx, service, name)?.slot === task.slot,
   )

@@ -14,6 +14,7 @@ import { channelFaults } from './channel-faults.js'
 import { dataPathFactsOf } from './data-path-fault.js'
 import { explainByDates } from './date-causes.js'
 import { explainExpiry, graceFaults } from './expiry-faults.js'
+import { splitVolumeFaults, tornGroupFaults } from './group-faults.js'
 import { keyFaults } from './key-faults.js'
 import { crowdingFaults } from './crowding-faults.js'
 import { explainSilence, halfBrokenFaults } from './half-broken.js'
@@ -51,6 +52,8 @@ const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   deploymentFaults,
   sourceFaults,
   directoryFaults,
+  splitVolumeFaults,
+  tornGroupFaults,
   heldTaskFaults,
   moveFaults,
   backupFaults,

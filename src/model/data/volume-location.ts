@@ -7,7 +7,7 @@ import type { Meta } from '../object.js'
  * does. Services on different nodes may each have a volume of the same name.
  */
 export interface VolumeLocation {
-  /** See `volumeLocationId`. */
+  /** See `volumeLocationId` and `strayLocationId`. */
   id: string
   meta: Meta
   volume: string
@@ -33,6 +33,15 @@ export interface VolumeLocation {
 /** Without a service, the start of the ids of all records of that volume. No volume has a slash in its name. */
 export function volumeLocationId(volume: string, serviceName = ''): string {
   return `${volume}/${serviceName}`
+}
+
+/** The id of the record of a replica that has its own volume of this name, on another node than its service. */
+export function strayLocationId(volume: string, serviceName: string, slot: number): string {
+  return `${volumeLocationId(volume, serviceName)}/${slot}`
+}
+
+export function isStrayLocation({ id, volume, serviceName }: VolumeLocation): boolean {
+  return id !== volumeLocationId(volume, serviceName)
 }
 
 /** What a node has under the name of a volume. */

@@ -238,6 +238,18 @@ export const problemCodes = {
     meaning: 'A single replica has started on another node than the one with its bound directory.',
     remedy: 'Move it back to that node, or accept the new one with "skep volume confirm NODE:/PATH".',
   },
+  'data-split': {
+    section: 'services',
+    check: 'data',
+    meaning: 'Tasks that are meant to share a volume or directory have different ones, on several nodes.',
+    remedy: 'Stop the tasks of one node, copy its files to the other, and remove its volume.',
+  },
+  'tasks-apart': {
+    section: 'services',
+    check: 'data',
+    meaning: "Tasks that share a namespace or the engine's socket run on different nodes.",
+    remedy: 'Restart one of them with "skep service update --force SERVICE", or move its volume.',
+  },
   'drain-held': {
     section: 'services',
     check: 'data',

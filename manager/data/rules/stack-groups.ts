@@ -1,0 +1,60 @@
+import { getOrCreate } from '#base/get-or-create.js'
+import type { VolumeUser } from '#model/data/local-volumes.js'
+import { dataOf } from '#model/data/task-data.js'
+import { oneOffServiceId } from '#model/jobs/one-off.js'
+import type { Service } from '#model/service.js'
+import { preStartOwnerOf } from '#model/settings/own-labels.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { findGroups, isSingleOfProject, type TaskGroup } from '#model/stacks/task-groups.js'
+import type { ReadTx } from '../../store/store.js'
+
+/** The task groups of the stacks in one view of the store. Each stack is read once, when it is first asked for. */
+export class StackGroups {
+  private readonly services = new Map<string, Service[]>()
+  private readonly groups = new Map<string, Map<string, TaskGroup>>()
+
+  constructor(private readonly tx: ReadTx) {}
+
+  /** The service whose rules of placement hold for the task, if it has the defaults. A helper job has those of its owner. */
+  serviceOf({ serviceId }: Pick<VolumeUser, 'serviceId'>): Service | undefined {
+    const own = this.tx.get('service', serviceId)
+    const service = own && ownerOfHelper(this.tx, own)
+    return service?.spec.defaults ? service : undefined
+  }
+
+  of(task: Pick<VolumeUser, 'serviceId'>): TaskGroup | undefined {
+    const service = this.serviceOf(task)
+    if (!service) return undefined
+    const find = (): Map<string, TaskGroup> =>
+      findGroups(this.servicesBeside(service), (one, target) => isShare(this.tx, one, target))
+    return getOrCreate(this.groups, service.spec.labels[stackLabel] ?? '', find).get(service.id)
+  }
+
+  /** The services of the stack that belong on one node: its single replicas and its groups. */
+  listKeptTogether(service: Service): Service[] {
+    return this.servicesBeside(service).filter(({ id, spec }) => isSingleOfProject(spec) || this.of({ serviceId: id }))
+  }
+
+  /** All services with the defaults in the stack of this one. */
+  servicesBeside({ spec }: Service): Service[] {
+    const stack = spec.labels[stackLabel] ?? ''
+    return getOrCreate(this.services, stack, () => this.tx.servicesInStack(stack).filter((one) => one.spec.defaults))
+  }
+}
+
+/** The service for which a job runs a hook or a user's command. Any other service stands for itself. */
+export function ownerOfHelper<S extends Pick<Service, 'spec'>>(tx: ReadTx, service: S): S | Service {
+  const ownerId = preStartOwnerOf(service) ?? oneOffServiceId(service.spec)
+  return (ownerId === undefined ? undefined : tx.get('service', ownerId)) ?? service
+}
+
+/** Only a node that has started a task knows whether a path leads to its own disk. */
+function isShare(tx: ReadTx, { id }: Service, target: string): boolean {
+  return tx
+    .tasksByService(id)
+    .some(
+      (task) =>
+        task.status.container?.data !== undefined &&
+        dataOf(task).some((data) => data.target === target && !data.readOnly && ['path', 'remote'].includes(data.kind)),
+    )
+}
