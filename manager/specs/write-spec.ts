@@ -109,7 +109,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
     owner,
   })
   // Rollbacks and restores are ways out of trouble, so they are not refused for a spec that has run before.
-  if (isNewSpec && !isRollback && !origin.isRestore) checkDatabaseWriters(admitted.spec, { tx, id, alongside })
+  if (isNewSpec && !isRollback && !origin.isRestore) checkDatabaseWriters(admitted.spec, { tx, id, alongside, actor })
   // Only an admitted spec has the ids of its networks, and can be compared with the stored one.
   if (change.cause === 'update')
     admitted.spec = withRetry(
