@@ -14,6 +14,7 @@ import { mountVolumes, type ClusterVolumes } from './cluster-volumes.js'
 import { checkConfinement, checkImageLogins, type LocalOwners } from './confinement.js'
 import { ContainerHealth, hasImageCheck } from './container-health.js'
 import { containerName, containerRequest, containerSpec, TaskLabel } from './container-spec.js'
+import { ContainerStart } from './container-start.js'
 import { type Controller, type Observed, ExitError, TaskError, TemporaryError } from './controller.js'
 import { runHooks, type TaskExecs } from './hooks.js'
 import { requireUnkeptPorts } from './host-ports.js'
@@ -26,7 +27,6 @@ import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { isReadyByPort } from '#model/services/readiness.js'
 import { taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
 import { loginFor } from '#model/images/registry-login.js'
-import { errorFields } from '#model/monitoring/failure-message.js'
 import {
   hasRun,
   type ImagePuller,
@@ -91,12 +91,11 @@ export class ContainerController implements Controller {
   private wasUp = false
   /** How far the pull of the image is, while it runs. */
   private pullProgress: string | undefined
-  /** Why a routed port does not accept. Empty once that is over, to clear the task's status. */
-  private portProblem: string | undefined
   /** The ports of a task that is ready by its port, once it is ready. */
   private listening: ListeningPorts | undefined
   private readonly data: LocalData
   private readonly health: ContainerHealth
+  private readonly readiness: ContainerStart
 
   constructor(
     private task: Task,
@@ -104,7 +103,8 @@ export class ContainerController implements Controller {
   ) {
     this.data = new LocalData(deps)
     this.name = containerName(task)
-    this.health = new ContainerHealth(this.name, deps, {
+    this.readiness = new ContainerStart(task, deps.routedPorts)
+    this.health = new ContainerHealth(deps, {
       drain: (signal) => this.drain(signal),
       stop: (id) => this.stop(id),
     })
@@ -119,6 +119,7 @@ export class ContainerController implements Controller {
   update(task: Task): void {
     this.task = task
     this.data.update(task)
+    this.readiness.update(task)
     this.leaveLostNetworks().catch((err: unknown) =>
       this.deps.log.warn('cannot disconnect a task whose address another one has now', { task: task.id, err }),
     )
@@ -186,11 +187,9 @@ export class ContainerController implements Controller {
       // Requests do not wait for hooks or health checks.
       pendingStart?.[Symbol.dispose]()
       await this.postStart(id, signal)
-      if (events) {
-        changed()
-        await this.health.waitUntilHealthy(id, events, signal)
-      }
-      await this.waitForPorts(id, signal, changed)
+      if (events) changed()
+      const inspect = (): Promise<ContainerInspectResponse> => this.inspectUnlessFailed(id)
+      this.listening = await this.readiness.waitUntilReady({ inspect, events, changed, signal })
     } catch (thrown) {
       if (!signal.aborted) await this.retireEnded(id)
       throw thrown
@@ -288,10 +287,11 @@ export class ContainerController implements Controller {
         ...(hostname && { hostname }),
         ...(hasImageCheck(this.task, container) && { hasImageCheck: true }),
         ...(failsHealthCheck(container) && { failsHealthCheck: true }),
+        ...(this.readiness.listensUnhealthy && { listensUnhealthy: true }),
         ...(this.listening && { listening: this.listening }),
       },
       ports: publishedPorts(this.task, container),
-      ...(this.portProblem !== undefined && errorFields({ kind: 'obstacle', detail: this.portProblem })),
+      ...this.readiness.observe(),
     }
   }
 
@@ -349,24 +349,11 @@ export class ContainerController implements Controller {
     return (this.task.spec.container?.stopGracePeriodNs ?? defaults.stopGracePeriodNs) / 1e6
   }
 
-  private async waitForPorts(id: string, signal: AbortSignal, changed: () => void): Promise<void> {
-    const inspect = async (): Promise<ContainerInspectResponse> => {
-      const container = await this.inspect()
-      const { Running: isRunning, ExitCode: exitCode = 0, Error: error } = container.State ?? {}
-      if (!isRunning && exitCode !== 0) throw await this.exitError(id, exitCode, error)
-      await this.health.stopIfUnhealthy(container)
-      return container
-    }
-    const onProblem = (text: string): void => {
-      if (text === this.portProblem) return
-      this.portProblem = text
-      changed()
-    }
-    try {
-      this.listening = await this.deps.routedPorts?.waitUntilOpen(this.task, inspect, onProblem, signal)
-    } finally {
-      if (this.portProblem !== undefined) onProblem('')
-    }
+  private async inspectUnlessFailed(id: string): Promise<ContainerInspectResponse> {
+    const container = await this.inspect()
+    const { Running: isRunning, ExitCode: exitCode = 0, Error: error } = container.State ?? {}
+    if (!isRunning && exitCode !== 0) throw await this.exitError(id, exitCode, error)
+    return container
   }
 
   /** The next task of the slot waits for the ports that this one has opened, also those that came after it was ready. */

@@ -4,7 +4,7 @@ import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import type { Task } from '#model/task.js'
-import { ExitError, TaskError } from './controller.js'
+import { TaskError } from './controller.js'
 import type { TaskEngine, TaskEvents } from './task-engine.js'
 import { unhealthyFailure } from './unhealthy.js'
 
@@ -14,13 +14,12 @@ export interface HealthActions {
   stop(id: string): Promise<void>
 }
 
-/** Acts on the health check of a task's container. */
+/** Ends a task that has been ready when its health check fails. */
 export class ContainerHealth {
   /** How the health check failed. This ends the task, not the exit code of the stopped container. */
   sickness: Failure | undefined
 
   constructor(
-    private readonly name: string,
     private readonly deps: { engine: TaskEngine; events: TaskEvents },
     private readonly actions: HealthActions,
   ) {}
@@ -36,21 +35,6 @@ export class ContainerHealth {
     return hasHealthCheck(container) ? this.deps.events.subscribe((event) => concerns(event, id)) : undefined
   }
 
-  async waitUntilHealthy(id: string, events: AsyncIterable<EventMessage>, signal: AbortSignal): Promise<void> {
-    const judge = async (): Promise<boolean> => {
-      const container = await this.deps.engine.inspect(id, { size: false })
-      const { State: state } = container
-      if (state?.Health?.Status === 'healthy') return true
-      await this.stopIfUnhealthy(container)
-      if (state?.Running) return false
-      if ((state?.ExitCode ?? 0) !== 0) throw new ExitError(state?.ExitCode ?? 0, state?.Error)
-      return true
-    }
-    if (await judge()) return
-    for await (const _event of untilAborted(events, signal)) if (await judge()) return
-    throw new TaskError(`${this.name}: the engine is shutting down`)
-  }
-
   /** Stops the container and rejects when its health check fails. */
   async stopWhenUnhealthy(id: string, events: AsyncIterable<EventMessage>, signal: AbortSignal): Promise<never> {
     const check = async (): Promise<void> => {
@@ -59,24 +43,16 @@ export class ContainerHealth {
         const sickness = unhealthyFailure(state.Health)
         this.sickness = sickness
         await this.actions.drain(signal)
-        await this.stopSick(id, sickness)
+        await this.actions.stop(id)
+        throw new TaskError(sickness)
       }
     }
     await check()
-    for await (const event of untilAborted(events, signal)) if (event.Action?.startsWith('health_status')) await check()
+    const checks = events[Symbol.asyncIterator]()
+    for (let event: EventMessage | undefined; (event = await nextEvent(checks, signal)); )
+      if (event.Action?.startsWith('health_status')) await check()
     // The engine's events ended, so the result of the wait counts.
     return unlessAborted(new Promise<never>(() => undefined), signal)
-  }
-
-  /** Stops a container that is starting, and rejects, if its health check has failed. */
-  async stopIfUnhealthy({ Id: id = '', State: state }: ContainerInspectResponse): Promise<void> {
-    if (state?.Health?.Status === 'unhealthy') await this.stopSick(id, unhealthyFailure(state.Health))
-  }
-
-  private async stopSick(id: string, sickness: Failure): Promise<never> {
-    this.sickness = sickness
-    await this.actions.stop(id)
-    throw new TaskError(sickness)
   }
 }
 
@@ -94,12 +70,11 @@ function concerns(event: EventMessage, id: string): boolean {
   return event.Action === 'die' || event.Action === 'destroy' || (event.Action?.startsWith('health_status') ?? false)
 }
 
-/** Events until the signal is aborted, which rejects with its reason. */
-async function* untilAborted<T>(events: AsyncIterable<T>, signal: AbortSignal): AsyncGenerator<T, void, undefined> {
-  const iterator = events[Symbol.asyncIterator]()
-  for (;;) {
-    const next = await unlessAborted(iterator.next(), signal)
-    if (next.done) return
-    yield next.value
-  }
+/** Resolves to undefined if the engine has no more events. Rejects if aborted. */
+export async function nextEvent(
+  events: AsyncIterator<EventMessage>,
+  signal: AbortSignal,
+): Promise<EventMessage | undefined> {
+  const next = await unlessAborted(events.next(), signal)
+  return next.done ? undefined : next.value
 }

@@ -32,12 +32,12 @@ export async function findTaskWrites(deps: WritesDeps, writers: readonly EndedWr
 
 async function search(deps: WritesDeps, writers: readonly EndedWriter[], signal: AbortSignal): Promise<WritesVerdict> {
   const sinceByPath = new Map<string, number>()
-  for (const { containerId, targets } of writers) {
+  for (const { containerId, targets, mayRun } of writers) {
     const { record, isOver } = deps.findContainer(containerId)
     const { firstStartedMs, finishedMs } = record.state
-    if (!isOver || firstStartedMs === undefined) return 'unknown'
+    if ((!isOver && !mayRun) || firstStartedMs === undefined) return 'unknown'
     // After the clock was set back, a later write has an earlier time.
-    if ((finishedMs || deps.clock.nowMs()) < firstStartedMs) return 'unknown'
+    if (((isOver && finishedMs) || deps.clock.nowMs()) < firstStartedMs) return 'unknown'
     for (const target of targets) {
       const mount = record.mounts.find(({ destination }) => cleanPath(destination) === target)
       // The next task gets a new one.

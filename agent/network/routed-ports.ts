@@ -52,7 +52,7 @@ export class RoutedPorts {
   async waitUntilOpen(
     task: Task,
     inspect: () => Promise<ContainerInspectResponse>,
-    onProblem: (text: string) => void,
+    onProblem: PortWait['onProblem'],
     signal: AbortSignal,
   ): Promise<ListeningPorts | undefined> {
     const wait = { inspect, onProblem, signal }
@@ -121,9 +121,8 @@ export class RoutedPorts {
       if (closed !== undefined && waitedMs >= explainAfterMs) {
         const listeners = await readTcpSockets(container.State.Pid ?? 0, [TcpState.listen])
         const cause = explainClosedPort(closed, listeners, { ...portUsers.route, remedy })
-        if (waitedMs >= openWithinMs)
-          throw unavailable(`port ${closed} has not opened in ${openWithinMs / 60_000} minutes: ${cause}`)
-        onProblem(`waiting for port ${closed}: ${cause}`)
+        if (waitedMs < openWithinMs) onProblem(`waiting for port ${closed}: ${cause}`)
+        else onProblem(`port ${closed} has not opened in ${openWithinMs / 60_000} minutes: ${cause}`, true)
       }
       await delay(clock, pauseAfter(clock.monotonicMs() - startMs, probePauseMinMs), signal)
     }

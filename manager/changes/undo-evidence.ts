@@ -15,6 +15,7 @@ import type { ChangeDeps } from '../control/deps.js'
 import { raiseDesired } from '../orchestrator/plan.js'
 import type { FailedRevision } from '../stacks/rules/undo.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
+import { giveUpTasks, isOverdue, stopMaxMs } from './undo-late-tasks.js'
 import { listWriters, type Writer } from './undo-writers.js'
 
 /** `in-use`: a task of the failed version runs. Redis, for one, writes its new format only when it stops. */
@@ -22,6 +23,8 @@ export type DataVerdict = WritesVerdict | 'in-use'
 
 /** A task that has just started may be about to fail too. Its trial is over by then. */
 const endWaitMaxMs = defaultMonitorMs
+/** For a busy node to hear of a stop, and to report it. */
+const stopMarginMs = 30_000
 
 /** Whether the task's program may be running, or may start without a further order from the managers. */
 const isActive = (task: Task): boolean => isPlaced(task) && task.desiredState >= TaskState.running
@@ -65,21 +68,42 @@ export class DataEvidence {
   }
 
   private async gather(spec: ServiceSpec): Promise<DataVerdict> {
-    const writers = await this.waitForEnds(spec)
+    const writers = await this.endOverdue(spec, await this.waitForEnds(spec, endWaitMaxMs))
     if (!writers) return 'unknown'
     if (writers.some(({ task }) => isActive(task))) return 'in-use'
     const ended = writers.filter(({ task }) => hasRun(task))
+    const verdict = await this.askNodes(ended)
+    if (verdict === 'unchanged')
+      this.cleared.set(spec.name, { spec, taskIds: new Set(ended.map(({ task }) => task.id)) })
+    return verdict
+  }
+
+  /**
+   * Ends the tasks that have not become ready in time, if only they use the data and it is unchanged so far. A task that
+   * has written something may be migrating, and runs on. Returns the writers after that.
+   */
+  private async endOverdue(spec: ServiceSpec, writers: Writer[] | undefined): Promise<Writer[] | undefined> {
+    const { store, clock } = this.deps
+    const active = writers?.map(({ task }) => task).filter(isActive) ?? []
+    if (!writers || active.length === 0 || !active.every((task) => isOverdue(store.view(), task, clock.nowMs())))
+      return writers
+    if ((await this.askNodes(writers.filter(({ task }) => isActive(task) || hasRun(task)))) !== 'unchanged')
+      return writers
+    await store.update((tx) => giveUpTasks(tx, active, clock.nowMs()))
+    return this.waitForEnds(spec, stopMaxMs(active) + stopMarginMs)
+  }
+
+  private async askNodes(writers: readonly Writer[]): Promise<WritesVerdict> {
     const byNode = new Map<string, EndedWriter[]>()
-    for (const { task, targets } of ended)
+    for (const { task, targets } of writers)
       getOrCreate(byNode, task.nodeId, () => []).push({
         containerId: task.status.container?.containerId ?? '',
         targets,
+        ...(isActive(task) && { mayRun: true }),
       })
     const verdicts = await Promise.all([...byNode].map(([nodeId, own]) => this.askNode(nodeId, own)))
     if (verdicts.includes('changed')) return 'changed'
-    if (verdicts.includes('unknown')) return 'unknown'
-    this.cleared.set(spec.name, { spec, taskIds: new Set(ended.map(({ task }) => task.id)) })
-    return 'unchanged'
+    return verdicts.includes('unknown') ? 'unknown' : 'unchanged'
   }
 
   private async askNode(nodeId: string, writers: EndedWriter[]): Promise<WritesVerdict> {
@@ -91,9 +115,9 @@ export class DataEvidence {
   }
 
   /** The writers, once none of them runs on trial, or the time for that is over. */
-  private async waitForEnds(spec: ServiceSpec): Promise<Writer[] | undefined> {
+  private async waitForEnds(spec: ServiceSpec, limitMs: number): Promise<Writer[] | undefined> {
     const { store, clock } = this.deps
-    using limit = new TimeLimit(clock, endWaitMaxMs, () => unavailable('the tasks run on'), this.signal)
+    using limit = new TimeLimit(clock, limitMs, () => unavailable('the tasks run on'), this.signal)
     using changes = store.watch(({ table }) => table === 'task' || table === 'service')
     for (;;) {
       this.signal.throwIfAborted()

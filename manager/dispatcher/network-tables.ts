@@ -31,6 +31,7 @@ import type { ReadTx, StoreEvent } from '../store/store.js'
 import { HttpTable } from './http-table.js'
 import { addTaskNames, listsStartingTasks, serviceNamesOf, stackNamesOf } from './name-rows.js'
 import { applyTrafficCheck, listRivals } from './traffic-rows.js'
+import { UnhealthyBackends } from './unhealthy-backends.js'
 
 /** One cluster network with its rows, by task and by service. */
 export interface NetworkTable {
@@ -68,6 +69,7 @@ export class NetworkTables {
   private readonly placed = new Map<string, Set<string>>()
   /** Tasks that their nodes are about to stop. They get no new connections, whatever the store says. */
   private readonly leaving = new Set<string>()
+  private readonly unhealthy = new UnhealthyBackends()
   /** The number of serving tasks of each service that has had one. */
   private readonly backendCounts = new Map<string, number>()
 
@@ -84,6 +86,7 @@ export class NetworkTables {
   /** Starts over from a snapshot of the store. */
   *read(tx: ReadTx): Steps {
     for (const map of [this.networks, this.ingressIds, this.peers, this.placed, this.backendCounts]) map.clear()
+    this.unhealthy.clear()
     for (const network of tx.list('network')) this.setNetwork(network)
     for (const nodes of tx.listInParts('node')) {
       for (const node of nodes) this.setPeer(node.id, node)
@@ -101,6 +104,7 @@ export class NetworkTables {
   observe(tx: ReadTx, event: StoreEvent): TableChange[] {
     const changes = this.applyEvent(tx, event)
     for (const task of listRivals(tx, event)) changes.push(...this.setTask(tx, task.id, task))
+    for (const task of this.unhealthy.listConcerned(tx, event)) changes.push(...this.setTask(tx, task.id, task))
     const ofProxies = this.http.observe(tx, event)
     return ofProxies.length === 0 ? changes : [...changes, ...ofProxies]
   }
@@ -269,6 +273,7 @@ export class NetworkTables {
     const away = task?.spec.attachment !== undefined && isDown(tx.get('node', task.nodeId))
     const endpoints =
       task && !away && !yieldsAddress(tx, task) ? endpointsOf(task, this.addressOf(tx, task.nodeId)) : []
+    if (task && this.unhealthy.serves(tx, task)) for (const row of endpoints) row.serving = true
     if (task) addTaskNames(tx, task, endpoints)
     if (task) applyTrafficCheck(tx, task, endpoints)
     if (task) addOwnPorts(tx, task, endpoints)

@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import type { AskNode } from '#model/questions/question.js'
 import { reportsEqual } from '#model/schema/equality.js'
+import { TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { isPrimary, trafficCheckOf } from '#model/services/traffic.js'
@@ -100,6 +101,9 @@ export function statusToRecord(
   })
   // A node's failures have no causes. Without a limit to their depth, the entry of the log might not be readable.
   if (status.failure?.cause) delete status.failure
+  if (task.hasDefaults && status.state === TaskState.starting)
+    status.startingSinceMs = task.status.startingSinceMs ?? status.appliedAtMs
+  else if (status.startingSinceMs !== undefined) delete status.startingSinceMs
   if (status.traffic) setPrimaryClaim(tx, task, status, failedPrimaryId)
   return withAbsence(tx, task, status, status.appliedAtMs)
 }

@@ -4,6 +4,7 @@ import { UpdateState, type Service } from '#model/service.js'
 import { autoscaleOf, awakeReplicasMin } from '#model/services/autoscale.js'
 import { defaultMonitorMs, monitorMsOf, steadyAfterMs, trialMsOf } from '#model/services/lasting.js'
 import { mayEnd } from '#model/services/restart-policy.js'
+import { isLate, isStartingSlowly } from '#model/services/slow-start.js'
 import * as limits from '#model/services/start-limits.js'
 import { TaskState, isFailure } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
@@ -17,6 +18,7 @@ import { byCreation, byStatusTime, groupBySlot, isGlobal, isJob, isWanted, newes
 import { isTaskDirty } from '../orchestrator/task-factory.js'
 import type { ReadTx } from '../store/store.js'
 import { findAwaitedMembers } from './first-members.js'
+import { startingSinceMsOf, startLimitMsOf } from './rules/start-limit.js'
 import type { Watch } from './watch.js'
 
 export interface Verdict {
@@ -187,6 +189,12 @@ function mayCatchUp(tx: ReadTx, task: Task, watch: Watch): boolean {
   return leftMs > 0
 }
 
+function isOverdue(tx: ReadTx, service: Service, task: Task, watch: Watch): boolean {
+  const leftMs = startLimitMsOf(tx, service) - watch.ageMs(startingSinceMsOf(task))
+  if (leftMs > 0) watch.lookAgainIn(leftMs)
+  return leftMs <= 0
+}
+
 /**
  * The failure of a slot that has no prospect of a task that works. `failed` is sorted by time. `isEarly` is set while the
  * slot cannot be expected to work, because other members are missing.
@@ -208,8 +216,13 @@ function findFailure(
     return isOver ? failure({ kind: 'not-restarted' }, latest ?? newest) : undefined
   }
   if (isEarly) return undefined
+  // The program may wait for another service that is starting too, so it has as long as one that crashes meanwhile.
+  const late = wanted.find(isLate)
+  if (late && watch.hasHeld(`${slot} late`, limits.failingMinMs) && isOverdue(tx, service, late, watch))
+    return failure({ kind: 'blocked' }, late)
   const waiting = wanted.find(
-    ({ status }) => status.err !== '' && status.state < TaskState.running && !awaitsTurn({ status }),
+    (task) =>
+      task.status.err !== '' && task.status.state < TaskState.running && !awaitsTurn(task) && !isStartingSlowly(task),
   )
   if (waiting) {
     const { state } = waiting.status

@@ -17,6 +17,7 @@ type CopiedTask = Lists<
   | 'attempts'
   | 'confinement'
   | 'stopsForRestore'
+  | 'isGivenUp'
   | 'listenedBefore'
   | 'hasDefaults'
   | 'hostname'
@@ -30,6 +31,7 @@ type CopiedStatus = Lists<
   | 'primaryClaim'
   | 'awaySinceMs'
   | 'isPassive'
+  | 'startingSinceMs'
   | 'failure'
   | 'mark'
 >
@@ -63,6 +65,7 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
   if (task.attempts !== undefined) stored.attempts = task.attempts
   if (task.confinement) stored.confinement = task.confinement
   if (task.stopsForRestore) stored.stopsForRestore = true
+  if (task.isGivenUp) stored.isGivenUp = true
   if (task.listenedBefore) stored.listenedBefore = task.listenedBefore
   if (task.hasDefaults) stored.hasDefaults = true
   if (task.hostname) stored.hostname = task.hostname
@@ -73,7 +76,8 @@ function storedStatus(status: TaskStatus): CopiedStatus {
   const { state, timestampMs, message, err, appliedBy, appliedAtMs, container } = status
   const ports = listOf(status.ports)
   // A status without an error text has no failure either, so code that clears `err` need not clear `failure`.
-  if (status.restarts !== undefined || status.traffic || status.mark || status.awaySinceMs !== undefined) {
+  const hasTime = status.awaySinceMs !== undefined || status.startingSinceMs !== undefined
+  if (status.restarts !== undefined || status.traffic || status.mark || hasTime) {
     const { failure, ...others } = status
     return { ...others, ports, ...(failure && err !== '' && { failure }) }
   }

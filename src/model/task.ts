@@ -42,6 +42,8 @@ export interface Task {
   rejection?: Pick<TaskStatus, 'message' | 'err'>
   /** Its volume is about to be restored, so it has to stop and is replaced at once. */
   stopsForRestore?: boolean
+  /** It has not become ready, and is in the way of a rollback. So its node fails it if it is late. */
+  isGivenUp?: boolean
   /** The restart attempts that its slot had used when it was created. Absent without a limit, or unless it replaces a task that ended. */
   attempts?: number
   /** Its service's, when the task was created. */
@@ -111,6 +113,8 @@ export interface TaskStatus {
   awaySinceMs?: number
   /** Set by the leader while the task gives no answer, and its program may be one in which only the primary listens. */
   isPassive?: boolean
+  /** Set by the leader while a task with the defaults is in the state `starting`. */
+  startingSinceMs?: number
   /** The manager or node that wrote this, or `ofEarlierBoot`. */
   appliedBy: string
   appliedAtMs?: number
@@ -150,6 +154,8 @@ export interface ContainerStatus {
   hasImageCheck?: boolean
   /** Set while its health check keeps failing, but has retries left. The leader records it only for members of clusters. */
   failsHealthCheck?: boolean
+  /** Set while a task that may start slowly fails its health check, and waits for no port. */
+  listensUnhealthy?: boolean
   /** Set once a task that is ready by its port has become ready. Ports that open in the next minute are added. */
   listening?: ListeningPorts
   /** Set if the container has its host name from `Task.hostname`. */

@@ -544,11 +544,7 @@ export class LocalAgent implements AgentSide, Disposable {
           release: (network) => this.releaseNetwork(network),
         },
         drain: (...request) => this.drain(...request),
-        routedPorts: new RoutedPorts({
-          tables: parts.networkTables,
-          clock,
-          readCpuSeconds: (id) => readUsageCounters(parts.engine.context, id)?.cpuSeconds,
-        }),
+        routedPorts: new RoutedPorts({ tables: parts.networkTables, clock }),
         traffic: {
           probe: (...request) => parts.engine.probeTraffic(...request),
           setFailing: (taskId, isFailing) => this.withheld.setFailing(taskId, isFailing),

@@ -40,7 +40,6 @@ describe('a task with routes', () => {
   let nowMs: number
   let inspections: number
   let timers: number
-  let isBusy: boolean
   /** Time passes only as the test says, and each pause is short. */
   const clock: Clock = {
     nowMs: () => nowMs,
@@ -70,7 +69,6 @@ describe('a task with routes', () => {
     tables = new ClusterTables()
     closers = []
     nowMs = inspections = timers = 0
-    isBusy = false
   })
 
   afterEach(() => {
@@ -115,7 +113,7 @@ describe('a task with routes', () => {
       files: { write: () => Promise.resolve([]), remove: () => Promise.resolve(), keepOnly: () => Promise.resolve() },
       fileSource: { secret: () => undefined, config: () => undefined },
       drain: () => Promise.resolve(),
-      routedPorts: new RoutedPorts({ tables, clock, readCpuSeconds: () => (isBusy ? nowMs / 1e3 : 0) }),
+      routedPorts: new RoutedPorts({ tables, clock }),
       limit: new Semaphore(1),
       node: () => ({ id: 'node-id', hostname: 'h', platform: { os: 'linux', architecture: 'x86_64' } }),
     })
@@ -281,19 +279,30 @@ describe('a task with routes', () => {
         {},
         {
           serviceAnnotations: { name: 'web', labels: { 'skep.ready': 'port' } },
+          hasDefaults: true,
           ...(before && { listenedBefore: { ports: before, ipv4Only: [], ...(pages && { pages }) } }),
         },
       )
 
-    it('fails soon if its program listens only on loopback, but not while it is busy', async () => {
+    it('is late soon if its program listens only on loopback, and starts whenever the port opens', async () => {
       route('a.test=80')
       await listen('127.0.0.1', 80)
-      isBusy = true
-      const { started, reasonAfter } = await start(byPort())
-      assert.match((await reasonAfter(60_000)) ?? '', /^waiting for port 80: the program listens only on 127\.0\.0\.1/)
-      isBusy = false
-      nowMs += 20_000
-      await assert.rejects(started, /port 80 has not opened in 80 s: .* make it listen on 0\.0\.0\.0$/)
+      const { controller, started, reasonAfter } = await start(byPort())
+      assert.match((await reasonAfter(19_000)) ?? '', /^waiting for port 80: the program listens only on 127\.0\.0\.1/)
+      assert.match((await reasonAfter(3_600_000)) ?? '', /^port 80 has not opened in 20 s: .* listen on 0\.0\.0\.0$/)
+      assert.equal((await controller.observe()).failure?.kind, 'not-ready')
+      await listen(taskAddress, 80)
+      await started
+      assert.equal((await controller.observe()).err, '')
+    })
+
+    it('fails after ten minutes if it lacks the defaults', async () => {
+      route('a.test=80')
+      const serviceAnnotations = { name: 'web', labels: { 'skep.ready': 'port' } }
+      const { started, reasonAfter } = await start(controllerOf({}, { serviceAnnotations }))
+      assert.match((await reasonAfter(599_000)) ?? '', /^waiting for port 80/)
+      nowMs += 1_000
+      await assert.rejects(started, /port 80 has not opened in 600 s/)
     })
 
     it('starts only when its program takes connections from the queue, and reports its ports', async () => {
@@ -339,25 +348,24 @@ describe('a task with routes', () => {
       assert.deepEqual(await pagesOf(controller), { names: ['a.test/api'] })
     })
 
-    it('fails if such a page leads to status 500 for too long, however busy it is', async () => {
+    it('is late if such a page leads to status 500 for too long', async () => {
       route('a.test=80')
-      isBusy = true
       const requests = await serve(({ url }) => (url === '/' ? 302 : 500))
-      const { started, reasonAfter } = await start(byPort([80], { names: ['a.test'], areAwaited: true }))
+      const { controller, started, reasonAfter } = await start(byPort([80], { names: ['a.test'], areAwaited: true }))
       await eventually('the task is asked', () => requests.length > 0)
       assert.equal(await reasonAfter(19_000), 'waiting for the route a.test: it answers with status 500')
-      nowMs += 1_000
+      assert.match((await reasonAfter(1_000)) ?? '', /still answers/)
+      controller.update(taskOf('t', { hasDefaults: true, isGivenUp: true }))
       await assert.rejects(started, /the route a\.test still answers with status 500 after 20 s/)
     })
 
-    it('may answer with status 503 for as long as it works on its start', async () => {
+    it('may answer with status 503 for as long as its port may be closed', async () => {
       route('a.test=80')
-      isBusy = true
       let status = 503
       const requests = await serve(() => status)
       const { started, reasonAfter } = await start(byPort([80], { names: ['a.test'], areAwaited: true }))
       await eventually('the task is asked', () => requests.length > 0)
-      assert.match((await reasonAfter(100_000)) ?? '', /status 503$/)
+      assert.match((await reasonAfter(59_000)) ?? '', /status 503$/)
       status = 200
       await started
     })

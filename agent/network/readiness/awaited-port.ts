@@ -15,16 +15,12 @@ export interface PortFacts {
   hidden: readonly number[]
 }
 
-/** How long a port is waited for. A program that still works on its start gets more time than one that does nothing. */
-export interface Patience {
-  idleMs: number
-  maxMs: number
-}
-
-export interface AwaitedPort extends Patience {
+export interface AwaitedPort {
+  /** One of `patience`. */
+  waitMs: number
   /** Undefined if any port will do. */
   port: number | undefined
-  /** Set if the task must fail when the port stays closed. If it is absent, the task is ready after the wait. */
+  /** Set if the task is late when the port stays closed. If it is absent, the task is ready after the wait. */
   neededBy?: 'route' | 'publication' | 'callers'
 }
 
@@ -37,16 +33,17 @@ const isOfRuntime = (port: number): boolean => [4369, 1099, 9010].includes(port)
 /** Kubernetes' progress deadline is as long. */
 export const openWithinMs = 600_000
 
+/** How long a port takes at most in a usual start. The leader gives a task in a stack with data more time. */
 export const patience = {
   /** The program has opened a port, but not where it is needed. */
-  misplaced: { idleMs: 20_000, maxMs: openWithinMs },
+  misplaced: 20_000,
   /** Requests may be waiting, so the failure and the rollback have to fit into `clientsHeldForMs`. */
-  update: { idleMs: 40_000, maxMs: openWithinMs },
+  update: 60_000,
   /** The program may wait for a database that is being initialised. */
-  firstStart: { idleMs: 150_000, maxMs: openWithinMs },
-  likely: { idleMs: 10_000, maxMs: 120_000 },
-  possible: { idleMs: 2_000, maxMs: 20_000 },
-} satisfies Record<string, Patience>
+  firstStart: 100_000,
+  likely: 30_000,
+  possible: 2_000,
+}
 
 export const withoutDebuggers = (ports: readonly number[]): number[] => ports.filter((port) => !debuggerPorts.has(port))
 
@@ -66,7 +63,7 @@ export function findAwaitedPort(facts: PortFacts): AwaitedPort | undefined {
     // A program with several ports may open one, and then wait for its database before it opens the next.
     const isKnown = wasOpen(port) || exposed.includes(port)
     const isMisplaced = hidden.includes(port) || (!isKnown && open.some((one) => !isOfRuntime(one)))
-    return { port, neededBy, ...patience[isMisplaced ? 'misplaced' : before?.length ? 'update' : 'firstStart'] }
+    return { port, neededBy, waitMs: patience[isMisplaced ? 'misplaced' : before?.length ? 'update' : 'firstStart'] }
   }
 
   const closedRoute = routed.find(isClosed)
@@ -79,10 +76,10 @@ export function findAwaitedPort(facts: PortFacts): AwaitedPort | undefined {
     const expected = [...exposed, ...(before ?? [])].find((port) => hidden.includes(port)) ?? exposed.find(wasOpen)
     const port = expected ?? before?.[0]
     if (port !== undefined) return need(port, 'callers')
-    return before ? undefined : { port: exposed[0], ...patience[exposed.length > 0 ? 'likely' : 'possible'] }
+    return before ? undefined : { port: exposed[0], waitMs: patience[exposed.length > 0 ? 'likely' : 'possible'] }
   }
   // A program with several ports opens one after the other, and the main one often last.
   const named = routed.length + published.length > 0 ? published : exposed
   const late = (before ? exposed.filter(wasOpen) : named).find(isClosed)
-  return late === undefined ? undefined : { port: late, ...patience.possible }
+  return late === undefined ? undefined : { port: late, waitMs: patience.possible }
 }

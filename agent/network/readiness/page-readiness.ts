@@ -3,15 +3,14 @@ import { unavailable } from '#base/errors.js'
 import { isServerError } from '#model/monitoring/site.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
 import type { AnsweredPages, Task } from '#model/task.js'
-import { patience, type Patience } from './awaited-port.js'
-import { IdleMeter } from './idle-meter.js'
+import { patience } from './awaited-port.js'
 import { askPage, type Page } from './pages.js'
-import { explainAfterMs, laterLooksMs, type PortReadinessDeps, type PortWait } from './port-readiness.js'
+import { explainAfterMs, lateAfterMs, laterLooksMs, type PortReadinessDeps, type PortWait } from './port-readiness.js'
 
 /** A program that still starts, or a web server in front of it, answers with these. It gets as long as for its port. */
 const startingStatuses = new Set([502, 503, 504])
-/** This is enough for a database to restart beside the task. Error pages take CPU time, so being busy does not extend it. */
-const errorPatience: Patience = { idleMs: 20_000, maxMs: 20_000 }
+/** This is enough for a database to restart beside the task. */
+const errorsMaxMs = 20_000
 /** Each request may write a stack trace to the log, so they soon become rare. */
 const pauseMinMs = 100
 const pauseMaxMs = 2_000
@@ -19,10 +18,10 @@ const pauseShare = 0.25
 
 /**
  * Waits until the task answers the pages that the version before has answered, if the managers ask for that. Returns what
- * is known of this version's pages. Throws if a server error stays. A page that gives no answer may only be slow, and passes.
+ * is known of this version's pages. A server error that stays makes the task late. A page that gives no answer may only be slow, and passes.
  */
 export async function waitForPages(
-  { clock, readCpuSeconds }: PortReadinessDeps,
+  { clock }: PortReadinessDeps,
   task: Task,
   listPages: () => Page[],
   { inspect, onProblem, signal }: PortWait,
@@ -30,9 +29,7 @@ export async function waitForPages(
   const before = task.listenedBefore?.pages
   if (!before?.areAwaited) return before ?? (listPages().length > 0 ? { names: [] } : undefined)
   let container = await inspect()
-  const { Id: id = '' } = container
   const netns = container.NetworkSettings?.SandboxKey ?? ''
-  const meter = new IdleMeter(() => readCpuSeconds?.(id))
   const startMs = clock.monotonicMs()
   const statuses = new Map<string, number>()
   const hasAnswered = (name: string): boolean => statuses.has(name) && !isServerError(statuses.get(name))
@@ -46,15 +43,15 @@ export async function waitForPages(
     const failing = asked.find(({ name }) => isServerError(statuses.get(name)))
     if (!failing) return { names: before.names.filter(hasAnswered) }
     const status = statuses.get(failing.name) ?? 0
-    const { idleMs, maxMs } = startingStatuses.has(status) ? patience.update : errorPatience
-    const nowMs = clock.monotonicMs()
-    const waitedMs = nowMs - startMs
-    if (meter.isIdle(nowMs, idleMs) || waitedMs >= maxMs)
-      throw unavailable(
-        `${failing.title} still answers with status ${status} after ${Math.round(waitedMs / 1e3)} s, unlike the version before. ` +
+    const limitMs = startingStatuses.has(status) ? lateAfterMs(task, patience.update) : errorsMaxMs
+    const waitedMs = clock.monotonicMs() - startMs
+    if (waitedMs >= limitMs)
+      onProblem(
+        `${failing.title} still answers with status ${status} after ${limitMs / 1e3} s, unlike the version before. ` +
           `If that is intended, set the label ${serviceSettings.expectsErrors.label}=true`,
+        true,
       )
-    if (waitedMs >= explainAfterMs) onProblem(`waiting for ${failing.title}: it answers with status ${status}`)
+    else if (waitedMs >= explainAfterMs) onProblem(`waiting for ${failing.title}: it answers with status ${status}`)
     await delay(clock, Math.min(Math.max(waitedMs * pauseShare, pauseMinMs), pauseMaxMs), signal)
   }
   throw unavailable('the program has ended before it answered a request')

@@ -10,29 +10,25 @@ import { deepEqual } from '#model/schema/equality.js'
 import { mayEnd } from '#model/services/restart-policy.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
 import type { ListeningPorts, Task } from '#model/task.js'
-import { findAwaitedPort, withoutDebuggers, type AwaitedPort } from './awaited-port.js'
+import { findAwaitedPort, openWithinMs, withoutDebuggers, type AwaitedPort } from './awaited-port.js'
 import { explainClosedPort, isOnLoopback, portsOfSockets } from './closed-port-cause.js'
-import { IdleMeter } from './idle-meter.js'
 import { pauseAfter } from './pause.js'
 import { PortSurvey } from './port-survey.js'
 
 export interface PortReadinessDeps {
   clock: Clock
-  /** The CPU time that a container has used. Undefined if it is not known. */
-  readCpuSeconds?: (containerId: string) => number | undefined
 }
 
 export interface PortWait {
   /** Returns the task's container, and throws if the wait has to end. */
   inspect: () => Promise<ContainerInspectResponse>
-  onProblem: (text: string) => void
+  /** `isLate` says that the wait has lasted too long. It goes on unless this throws. */
+  onProblem: (text: string, isLate?: boolean) => void
   signal: AbortSignal
 }
 
 /** Shorter waits are part of an ordinary start. */
 export const explainAfterMs = 2_000
-/** A deployment may give up before the task does, so a long wait names the ways out too. */
-const adviseAfterMs = 30_000
 const pauseMinMs = 10
 /** Requests may be waiting for this task, so it is looked at more often than others. */
 const pauseShare = 0.03
@@ -52,17 +48,16 @@ export const portUsers = {
 
 /**
  * Waits until a task that is ready by its port answers. `listRouted` returns the ports of its routes, or undefined
- * while they are not known. Returns the open ports. Throws if a port that is needed stays closed.
+ * while they are not known. Returns the open ports.
  */
 export async function waitUntilAnswering(
-  { clock, readCpuSeconds }: PortReadinessDeps,
+  { clock }: PortReadinessDeps,
   task: Task,
   listRouted: () => number[] | undefined,
   { inspect, onProblem, signal }: PortWait,
 ): Promise<ListeningPorts | undefined> {
   let container = await inspect()
   if (!hasOwnNetwork(container)) return undefined
-  const { Id: id = '' } = container
   const known = {
     published: listPublishedTargets(task),
     exposed: listExposed(container),
@@ -70,7 +65,6 @@ export async function waitUntilAnswering(
   }
   const named = withoutDebuggers([...known.published, ...known.exposed, ...(known.before ?? [])])
   const survey = new PortSurvey(clock)
-  const meter = new IdleMeter(() => readCpuSeconds?.(id))
   const startMs = clock.monotonicMs()
   let fromMs = startMs
   for (; ; container = await inspect()) {
@@ -86,9 +80,8 @@ export async function waitUntilAnswering(
     if (!routed) fromMs = nowMs
     else if (!awaited) return describeListeners(listeners)
     else {
-      const { port, neededBy, idleMs, maxMs } = awaited
+      const { port, neededBy, waitMs } = awaited
       const waitedMs = nowMs - fromMs
-      const isOver = meter.isIdle(nowMs, idleMs) || waitedMs >= maxMs
       if (port !== undefined && neededBy) {
         const cause = explainClosedPort(port, listeners, portUsers[neededBy])
         const wayOut = hidden.includes(port)
@@ -96,15 +89,17 @@ export async function waitUntilAnswering(
           : neededBy === 'route'
             ? `. ${withMoreTime}`
             : `. ${withMoreTime}. ${withoutWait}`
-        if (isOver)
-          throw unavailable(`port ${port} has not opened in ${Math.round(waitedMs / 1e3)} s: ${cause}${wayOut}`)
-        if (waitedMs >= explainAfterMs)
-          onProblem(`waiting for port ${port}: ${cause}${waitedMs >= adviseAfterMs ? wayOut : ''}`)
-      } else if (isOver) return describeListeners(listeners)
+        const limitMs = lateAfterMs(task, waitMs)
+        if (waitedMs >= limitMs) onProblem(`port ${port} has not opened in ${limitMs / 1e3} s: ${cause}${wayOut}`, true)
+        else if (waitedMs >= explainAfterMs) onProblem(`waiting for port ${port}: ${cause}`)
+      } else if (waitedMs >= waitMs) return describeListeners(listeners)
     }
     await delay(clock, pauseAfter(nowMs - startMs, pauseMinMs, pauseShare), signal)
   }
 }
+
+/** A task without the defaults is stopped when it is late, so it gets the longest time. */
+export const lateAfterMs = ({ hasDefaults }: Task, usualMs: number): number => (hasDefaults ? usualMs : openWithinMs)
 
 /** Calls `onChange` whenever the program has opened another port, during a minute. Rejects if aborted. */
 export async function watchLaterPorts(

@@ -7,6 +7,7 @@ import { describeFailure, describeRemedy } from '#model/monitoring/failure-text.
 import { hasCrashed, restartOf } from '../../orchestrator/rules/restart-count.js'
 import { isCrashLoop } from '#model/monitoring/crash-loop.js'
 import { failureOfChecks, getsTraffic, isBack, lacksPrimary, whyNoTraffic } from '#model/services/traffic.js'
+import { isStartingSlowly } from '#model/services/slow-start.js'
 import { hasKind, isUnschedulable, type Failure } from '#model/monitoring/failure.js'
 import { failureOfRestart, failureOfStatus, failureOfTask } from '#model/monitoring/failure-of.js'
 import { rivalPrimaryFaults } from './traffic-faults.js'
@@ -188,12 +189,14 @@ function troubleOf(facts: ServiceFacts, slot: Slot, isServing: boolean): Trouble
     return { kind: 'ended', ...cause, remedy, isPassing: false }
   }
   if (runs(facts, current)) return isBack(current) ? undefined : trafficTrouble(facts, current, isServing)
+  // A migration has the health check of its image, but is judged by its end.
+  if (isStartingSlowly(current) && service.spec.defaults?.role === 'job') return undefined
   const { state } = current.status
   const ageMs = nowMs - current.meta.createdAtMs
   // The task that it is to replace may still serve.
   const isSlotServing = slot.some((task) => runs(facts, task))
   const wait = state < TaskState.running ? failureOfStatus(current.status) : undefined
-  if (wait) {
+  if (wait && !isStartingSlowly(current)) {
     const forTurn = wait.awaits === 'turn'
     const usual = isUnschedulable(wait)
       ? placementRemedy(name)
@@ -201,6 +204,12 @@ function troubleOf(facts: ServiceFacts, slot: Slot, isServing: boolean): Trouble
     const isPassing = forTurn ? ageMs < turnWaitMaxMs(facts) : isSlotServing && ageMs < startMaxMs
     const { alternatives: _, ...failure } = wait
     return { kind: 'waiting', ...explain(facts, current, failure), remedy: describeRemedy(wait) ?? usual, isPassing }
+  }
+  if (wait) {
+    const failure: Failure = { ...failureOfTask(current), ...(wait.kind === 'obstacle' && { kind: 'not-ready' }) }
+    const remedy = `${logsRemedy(name)} The task keeps running, and may still become ready.`
+    const isPassing = (isServing || !wasDown) && ageMs < startMaxMs
+    return { kind: 'waiting', ...explain(facts, current, failure), remedy, isPassing }
   }
   const last = slot.find((task) => hasEndedByItself(task) && task.specVersion === current.specVersion)
   if (last && slot.indexOf(last) <= slot.indexOf(current) + 1) {
@@ -214,6 +223,10 @@ function troubleOf(facts: ServiceFacts, slot: Slot, isServing: boolean): Trouble
     : `${describe(facts, current)} is still ${taskStateName(state)}.`
   const remedy = `See "skep service ps --no-trunc ${name}".`
   const isPassing = isServing ? ageMs < slowWorkMaxMs : !wasDown && ageMs < startMaxMs
+  if (isStartingSlowly(current) && !isDown(facts, current.nodeId)) {
+    const failure: Failure = { kind: 'not-ready', taskId: current.id, detail: 'its health check has not passed yet' }
+    return { kind: 'starting', ...explain(facts, current, failure), remedy: logsRemedy(name), isPassing }
+  }
   return { kind: 'starting', reason, taskNodeId: current.nodeId, remedy, isPassing }
 }
 

@@ -3,6 +3,7 @@ import type { TaskId } from '#model/ids.js'
 import { FailureAction, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
 import { monitorMsOf } from '#model/services/lasting.js'
 import { mayEnd } from '#model/services/restart-policy.js'
+import { isLate } from '#model/services/slow-start.js'
 import { waitingMaxMs } from '#model/services/start-limits.js'
 import { failureOfChecks, isBack, trafficCheckOf } from '#model/services/traffic.js'
 import { isFailure, TaskState } from '#model/task-state.js'
@@ -26,6 +27,8 @@ export interface RolloutView {
   isStopping(task: Task): boolean
   /** Whether the task's node reports to this leader. If not, a task that seems to run may have ended. */
   isHeard(task: Task): boolean
+  /** The time until a task that is late has failed. Infinite for other tasks. */
+  startLeftMs(task: Task): number
   /** The number of slots in which a task should run and for which there is no node. */
   withoutNode(): number
   /** Whether the new tasks have to wait until something else has happened. */
@@ -76,6 +79,8 @@ interface MadeTask {
   isLost?: boolean
   /** Since when the rollout waits because there is no node for it. */
   unplacedSinceMs?: number
+  /** When it has failed unless it is ready. Absent until it is late. */
+  readyByMs?: number
   /** At the last look, a task that was stopping may have held its room. */
   awaitsRoom?: boolean
 }
@@ -159,8 +164,8 @@ export class Rollout {
       const work = this.active.get(key)
       if (work?.phase === 'resting') atMs = Math.min(atMs, work.untilMs)
       else atMs = Math.min(atMs, work?.withheld?.dueMs ?? Infinity)
-      for (const { unplacedSinceMs = Infinity } of this.made.get(key) ?? [])
-        atMs = Math.min(atMs, unplacedSinceMs + unplacedMaxMs)
+      for (const { unplacedSinceMs = Infinity, readyByMs = Infinity } of this.made.get(key) ?? [])
+        atMs = Math.min(atMs, unplacedSinceMs + unplacedMaxMs, readyByMs)
     }
     return atMs === Infinity ? undefined : atMs
   }
@@ -279,11 +284,12 @@ export class Rollout {
   private watchFailures(view: RolloutView, nowMs: number): RolloutAction | undefined {
     for (const made of [...this.watched].flatMap((key) => this.made.get(key) ?? [])) {
       const { taskId } = made
+      delete made.readyByMs
       if (this.failed.has(taskId)) continue
       const task = view.task(taskId)
       if (!task || made.isLost) continue
       if (task.status.state < TaskState.running) {
-        const failure = this.watchPlacement(task, made, view, nowMs)
+        const failure = this.watchPlacement(task, made, view, nowMs) ?? this.watchStart(task, made, view, nowMs)
         if (failure) return failure
         continue
       }
@@ -366,6 +372,14 @@ export class Rollout {
     return this.countFailure(task.id, slot, lacksPrimary ? { kind: 'no-primary' } : failure)
   }
 
+  /** Counts a new task as failed if it is late for too long. It runs on, unless a rollback replaces it. */
+  private watchStart(task: Task, made: MadeTask, view: RolloutView, nowMs: number): RolloutAction | undefined {
+    const leftMs = this.isOver || !isWanted(task) ? Infinity : view.startLeftMs(task)
+    if (leftMs <= 0) return this.countFailure(task.id, made.slot, failureOfTask(task))
+    if (leftMs < Infinity) made.readyByMs = nowMs + leftMs
+    return undefined
+  }
+
   /** Counts a new task as failed if there was no node for it for too long. */
   private watchPlacement(task: Task, made: MadeTask, view: RolloutView, nowMs: number): RolloutAction | undefined {
     const work = this.active.get(made.slot)
@@ -440,13 +454,13 @@ export class Rollout {
       }
       this.followReplacement(key, view, nowMs, actions)
       this.advanceSlot(key, view, nowMs, actions)
-      const lacksNode = ({ taskId }: MadeTask): boolean => {
+      const hasTimeLimit = ({ taskId }: MadeTask): boolean => {
         const task = view.task(taskId)
-        return task !== undefined && isUnplaced(task)
+        return task !== undefined && (isUnplaced(task) || isLate(task))
       }
       const work = this.active.get(key)
       const awaitsOthers = work?.phase === 'resting' || work?.isHeld || work?.withheld !== undefined
-      if (!awaitsOthers && !this.made.get(key)?.some(lacksNode)) this.watched.delete(key)
+      if (!awaitsOthers && !this.made.get(key)?.some(hasTimeLimit)) this.watched.delete(key)
     }
   }
 
@@ -505,7 +519,7 @@ export class Rollout {
     this.watch(watched)
     if (existing?.status.state === TaskState.running) this.noteRunning(existing, watched, view, nowMs)
     // No event tells of what has happened to the task already.
-    else if (existing && this.retried.has(key)) this.unfinished = true
+    else if (existing && (this.retried.has(key) || isLate(existing))) this.unfinished = true
     // No event would end the wait for a task that runs alone in its slot already.
     if (existing && isBack(existing) && wanted.length === 1) return
     const others = wanted.filter(({ id }) => id !== taskId)

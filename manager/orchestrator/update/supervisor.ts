@@ -8,11 +8,13 @@ import type { ServiceId } from '#model/ids.js'
 import { NodeState } from '#model/node.js'
 import { FailureAction, isUpdateOver, mayStart, UpdateState, type Service, type UpdateStatus } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
+import { isLate } from '#model/services/slow-start.js'
 import { trafficCheckOf } from '#model/services/traffic.js'
 import type { AskDeps } from '#model/questions/question.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { recordWorked } from '../../specs/worked.js'
+import { startLeftMs } from '../../stacks/rules/start-limit.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { awaitDecision, resumeCanary } from '../rules/canary-phases.js'
 import { othersInSlot } from '../rules/slot-tasks.js'
@@ -146,7 +148,7 @@ export class UpdateSupervisor {
     const updated = slots.filter(({ tasks }) => !tasks.some((task) => this.isDirty(tx, service, task)))
     if (updated.some(serves)) return []
     const hasFailedInNewVersion = (task: Task): boolean =>
-      task.status.state === TaskState.failed && !this.isDirty(tx, service, task)
+      (task.status.state === TaskState.failed || isLate(task)) && !this.isDirty(tx, service, task)
     return updated.filter(({ tasks }) =>
       tasks.some((task) => isWanted(task) && [task, ...othersInSlot(tx, task)].some(hasFailedInNewVersion)),
     )
@@ -259,6 +261,7 @@ export class UpdateSupervisor {
       isDirty: (task) => this.isDirty(tx, service, task),
       isStopping: (task) => !isWanted(task) && isAwaitable(tx, task),
       isHeard: (task) => tx.get('node', task.nodeId)?.status.state === NodeState.ready,
+      startLeftMs: (task) => startLeftMs(tx, service, task, this.clock.nowMs()),
       withoutNode: () => (withoutNode ??= countWithoutNode()),
       mustWait: () => !mayStart(tx.get('service', service.id) ?? service, service.specVersion),
       make: (_, like) =>

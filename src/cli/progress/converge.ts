@@ -8,6 +8,7 @@ import { escapeInLines } from '../terminal-text.js'
 import { Follower, type FollowedChange, type FollowOptions } from './follower.js'
 import { ProgressLines } from './lines.js'
 import { Rounds } from './rounds.js'
+import { SlowStarts } from './slow-starts.js'
 import type { WaitFlags } from './wait-flags.js'
 import { waitedMinMs } from './waiting-reasons.js'
 
@@ -76,6 +77,7 @@ export async function warnAndFollow(
 class Wait {
   private readonly lines: ProgressLines
   private readonly rounds: Rounds
+  private readonly slowStarts: SlowStarts
   private readonly followers: Follower[]
   private readonly failures: string[] = []
   private readonly isSummary: boolean
@@ -94,8 +96,11 @@ class Wait {
       context,
       changes.map(({ ref }) => ref),
     )
+    this.slowStarts = new SlowStarts(context, this.lines, { quiet: quiet === true, mayGoBack: !options.isUndone })
     const own = { wantsRollback, awaitsCanary, isSummary }
-    this.followers = changes.map((change) => new Follower(context, this.rounds, this.lines, change, own))
+    this.followers = changes.map(
+      (change) => new Follower(context, this.rounds, this.lines, change, own, this.slowStarts),
+    )
   }
 
   async run(): Promise<undefined> {
@@ -171,6 +176,7 @@ class Wait {
   /** Prints how the services have ended, in their order, and returns the texts of all failures. */
   end(): string[] {
     this.isEnded = true
+    this.slowStarts.end()
     const results = this.followers.flatMap(({ result }) => result ?? [])
     if (this.failures.length === 0) for (const { text } of results) if (text) this.lines.show({ text })
     for (const { warning } of results) if (warning) this.context.stderr.write(escapeInLines(`${warning}\n`))
@@ -179,7 +185,7 @@ class Wait {
 
   /** What is still to come, and where to look for it. */
   hints(): string[] {
-    return [...this.progress(), ...this.whereToLook()]
+    return [...this.progress(), ...this.whereToLook(), ...this.slowStarts.wayBack]
   }
 
   progress(): string[] {
@@ -187,7 +193,8 @@ class Wait {
   }
 
   showLeaving(): void {
-    for (const text of ['Operation continuing in background.', ...this.whereToLook()]) this.lines.show({ text })
+    for (const text of ['Operation continuing in background.', ...this.whereToLook(), ...this.slowStarts.wayBack])
+      this.lines.show({ text })
   }
 
   private whereToLook(): string[] {

@@ -1,5 +1,3 @@
-import { anySignal } from '#base/abort.js'
-import { messageOf } from '#base/errors.js'
 import { plainLine } from '#base/plain-line.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import { chainOf, hasKind, isAboutTasks, outputOf, taskIdOf, type Failure } from '#model/monitoring/failure.js'
@@ -13,13 +11,9 @@ import {
 } from '#model/monitoring/failure-text.js'
 import type { Context } from '../context.js'
 import { Names } from '../task-table.js'
+import { readLastLines } from './task-log.js'
 import { isJob, latestFailure } from './task-states.js'
 
-/** How many lines of a failed task's log are shown, and how much of them is kept. */
-const logLinesMax = 10
-const logBytesMax = 16 * 1024
-/** A node that is away must not hold up the answer. */
-const logTimeoutMs = 10_000
 const logTitle = 'The last lines of its log:'
 
 /** A failure. `taskId` names the task that has failed, if the failure itself names none. */
@@ -74,7 +68,7 @@ export async function readOutput(context: Context, failure: Failure | undefined)
 /** The output of a failed task and of its health check, as lines with headings. */
 async function describeOutput(context: Context, failure: Failure, task: SwarmTask | undefined): Promise<string[]> {
   // A task that never had a container has no log.
-  const log = task?.Status?.ContainerStatus?.ContainerID ? await lastLines(context, task) : []
+  const log = task?.Status?.ContainerStatus?.ContainerID ? await readLastLines(context, task) : []
   const outputTitle = hasKind(failure, 'unhealthy') ? 'The output of its health check:' : 'The whole error:'
   return [...section(outputTitle, outputOf(failure)?.split('\n') ?? []), ...section(logTitle, log)]
 }
@@ -126,19 +120,4 @@ function withCauseOf(task: SwarmTask, failure: Failure): Failure {
   if (!own) return failure
   if (failure.kind === 'stopped' || (failure.kind === own.kind && outputOf(own))) return own
   return isUpdateFailure(failure) || isAboutTasks(failure) ? { ...failure, cause: own } : failure
-}
-
-async function lastLines(context: Context, task: SwarmTask): Promise<string[]> {
-  using signal = anySignal(context.signal, AbortSignal.timeout(logTimeoutMs))
-  const tty = task.Spec?.ContainerSpec?.TTY ?? false
-  let text = Buffer.alloc(0)
-  try {
-    const query = { stdout: true, stderr: true, tail: String(logLinesMax) }
-    for await (const { data } of await context.api.tasks.logs(task.ID ?? '', tty, query, signal))
-      text = Buffer.concat([text, data]).subarray(-logBytesMax)
-  } catch (thrown) {
-    if (text.length === 0) return [`(cannot read the log: ${messageOf(thrown)})`]
-  }
-  const end = text.toString('utf8').trimEnd()
-  return end === '' ? [] : end.split(/\r?\n/).slice(-logLinesMax)
 }

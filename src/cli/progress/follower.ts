@@ -8,6 +8,7 @@ import { describeSetback, type Setback } from './failure-report.js'
 import type { ProgressLines } from './lines.js'
 import type { Rounds } from './rounds.js'
 import { ServiceProgress } from './service-progress.js'
+import type { SlowStarts } from './slow-starts.js'
 import { isJob } from './task-states.js'
 import type { Snapshot } from './updater.js'
 import { WaitWithoutVerdict } from './without-verdict.js'
@@ -57,6 +58,7 @@ export class Follower {
     lines: ProgressLines,
     change: FollowedChange,
     private readonly options: FollowOptions,
+    private readonly slowStarts: SlowStarts,
   ) {
     this.ref = change.ref
     this.rollout = change.rollout
@@ -109,6 +111,7 @@ export class Follower {
     const verdict = own
       ? await this.readVerdict(own, next, snapshot)
       : this.ensureWaitWithoutVerdict(service).check(snapshot, stableForMs, atMs)
+    await this.slowStarts.update(service, verdict ? [] : tasks)
     if (verdict !== 'completed') return verdict && this.fail(service, verdict)
     const taskId = this.options.isSummary ? await findRunningMigration(this.rounds, snapshot) : undefined
     if (taskId === undefined) return this.complete(service, own?.Message)

@@ -4,6 +4,8 @@
 export interface EndedWriter {
   containerId: string
   targets: string[]
+  /** The task has not ended yet, so the answer holds only for now. */
+  mayRun?: boolean
 }
 
 /** `changed` does not say by whom: another container may have written since the first of them started. */

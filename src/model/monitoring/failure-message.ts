@@ -58,6 +58,7 @@ export function failureMessage(failure: Failure): string {
     case 'no-address':
     case 'dependencies':
     case 'waiting':
+    case 'not-ready':
     case 'obstacle':
       return joinSentences(detail, failure.remedy)
     case 'no-traffic':

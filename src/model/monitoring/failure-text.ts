@@ -39,6 +39,8 @@ export function describeFailure(failure: Failure, who: string, task?: string): s
     case 'no-address':
     case 'obstacle':
       return `${subject} cannot start. ${asSentence(detail)}`
+    case 'not-ready':
+      return `${subject} is not ready. ${asSentence(detail)}`
     case 'dependencies':
     case 'waiting':
       return endSentence(`${subject} ${detail}`)

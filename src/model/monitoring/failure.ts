@@ -12,7 +12,7 @@ export const failureKinds = [
   'exited',
   /** `exitCode` */
   'out-of-memory',
-  /** `output` is what the health check has printed. */
+  /** `output` is what the health check has printed. A task that may start slowly runs on with this failure. */
   'unhealthy',
   /** The image `name` cannot be pulled. `detail` says why. */
   'no-image',
@@ -44,6 +44,8 @@ export const failureKinds = [
   'pre-start-failed',
   /** `detail` says for what, beginning with "waits". */
   'waiting',
+  /** Its program runs, but has not opened a port or answered a page in the usual time. `detail` says which. */
+  'not-ready',
   /** Any other error that may pass. `detail` is its text. */
   'obstacle',
 

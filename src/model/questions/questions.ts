@@ -101,7 +101,7 @@ export const questions = {
   taskWrites: query({
     kind: 'task-writes',
     timeoutMs: writesSearchMaxMs + 2_000,
-    body: json(listOf(complete<EndedWriter>({ containerId: text, targets: listOf(text) }))),
+    body: json(listOf(complete<EndedWriter>({ containerId: text, targets: listOf(text), mayRun: maybe(flag) }))),
     answer: json(oneOf('unchanged', 'changed', 'unknown')),
   }),
   /** The last lines of the log of the container with this id. A rollback waits for the answer. */

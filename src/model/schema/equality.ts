@@ -94,7 +94,14 @@ export function reportsEqual(a: TaskStatus, b: TaskStatus): boolean {
 }
 
 const unstableFields: (keyof Task)[] = ['meta', 'status']
-const leaderFields: (keyof TaskStatus)[] = ['appliedBy', 'appliedAtMs', 'primaryClaim', 'awaySinceMs', 'isPassive']
+const leaderFields: (keyof TaskStatus)[] = [
+  'appliedBy',
+  'appliedAtMs',
+  'primaryClaim',
+  'awaySinceMs',
+  'isPassive',
+  'startingSinceMs',
+]
 
 function equalExcept<T extends object>(a: T, b: T, ignored: readonly (keyof T)[]): boolean {
   for (const key in a) if (!ignored.includes(key) && !deepEqual(a[key], b[key])) return false

@@ -7,6 +7,8 @@ export const failingMinMs = 20_000
 export const restartWaitMaxMs = 60_000
 /** How long a task may wait for a node. A node that restarts is back by then. */
 export const waitingMaxMs = 120_000
+/** How long a task may take to become ready in the deployment of a stack with data, which it may be migrating. */
+export const startWithDataMaxMs = 600_000
 /** How long the managers may take to create a task that is missing. */
 export const missingMaxMs = 20_000
 /** How long a cluster may take to choose another primary. */

@@ -2832,6 +2832,9 @@ export namespace skep {
             /** Task stopsForRestore. */
             stopsForRestore?: (boolean|null);
 
+            /** Task isGivenUp. */
+            isGivenUp?: (boolean|null);
+
             /** Task listenedBefore. */
             listenedBefore?: (skep.v1.ListeningPorts.$Properties|null);
 
@@ -2938,6 +2941,9 @@ export namespace skep {
 
                 /** Task stopsForRestore */
                 stopsForRestore?: (boolean|null);
+
+                /** Task isGivenUp */
+                isGivenUp?: (boolean|null);
 
                 /** Task listenedBefore */
                 listenedBefore?: (skep.v1.ListeningPorts.$Properties|null);
@@ -18854,6 +18860,9 @@ export namespace skep {
             /** ContainerStatus failsHealthCheck. */
             failsHealthCheck?: (boolean|null);
 
+            /** ContainerStatus listensUnhealthy. */
+            listensUnhealthy?: (boolean|null);
+
             /** ContainerStatus listening. */
             listening?: (skep.v1.ListeningPorts.$Properties|null);
 
@@ -18912,6 +18921,9 @@ export namespace skep {
 
                 /** ContainerStatus failsHealthCheck */
                 failsHealthCheck?: (boolean|null);
+
+                /** ContainerStatus listensUnhealthy */
+                listensUnhealthy?: (boolean|null);
 
                 /** ContainerStatus listening */
                 listening?: (skep.v1.ListeningPorts.$Properties|null);
@@ -19210,6 +19222,9 @@ export namespace skep {
             /** TaskStatus isPassive. */
             isPassive?: (boolean|null);
 
+            /** TaskStatus startingSinceMs. */
+            startingSinceMs?: (number|null);
+
             /**
              * Creates a new TaskStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -19286,6 +19301,9 @@ export namespace skep {
 
                 /** TaskStatus isPassive */
                 isPassive?: (boolean|null);
+
+                /** TaskStatus startingSinceMs */
+                startingSinceMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -4225,6 +4225,7 @@ export const skep = $root.skep = (() => {
             Task.prototype.attempts = null;
             Task.prototype.confinement = null;
             Task.prototype.stopsForRestore = null;
+            Task.prototype.isGivenUp = null;
             Task.prototype.listenedBefore = null;
             Task.prototype.hasDefaults = null;
             Task.prototype.hostname = null;
@@ -4252,6 +4253,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Task.prototype, "_stopsForRestore", {
                 get: $util.oneOfGetter($oneOfFields = ["stopsForRestore"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Task.prototype, "_isGivenUp", {
+                get: $util.oneOfGetter($oneOfFields = ["isGivenUp"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -4330,6 +4337,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(328).bool(message.hasDefaults);
                 if (message.hostname != null)
                     writer.uint32(522).string(message.hostname);
+                if (message.isGivenUp != null)
+                    writer.uint32(560).bool(message.isGivenUp);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4519,6 +4528,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.stopsForRestore = reader.bool();
                             message._stopsForRestore = "stopsForRestore";
+                            continue;
+                        }
+                    case 70: {
+                            if (wireType !== 0)
+                                break;
+                            message.isGivenUp = reader.bool();
+                            message._isGivenUp = "isGivenUp";
                             continue;
                         }
                     case 40: {
@@ -29125,6 +29141,7 @@ export const skep = $root.skep = (() => {
             ContainerStatus.prototype.data = null;
             ContainerStatus.prototype.hasImageCheck = null;
             ContainerStatus.prototype.failsHealthCheck = null;
+            ContainerStatus.prototype.listensUnhealthy = null;
             ContainerStatus.prototype.listening = null;
             ContainerStatus.prototype.hostname = null;
 
@@ -29145,6 +29162,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(ContainerStatus.prototype, "_failsHealthCheck", {
                 get: $util.oneOfGetter($oneOfFields = ["failsHealthCheck"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ContainerStatus.prototype, "_listensUnhealthy", {
+                get: $util.oneOfGetter($oneOfFields = ["listensUnhealthy"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -29183,6 +29206,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ListeningPorts.encode(message.listening, writer.uint32(66).fork(), _depth + 1).ldelim();
                 if (message.hostname != null)
                     writer.uint32(522).string(message.hostname);
+                if (message.listensUnhealthy != null)
+                    writer.uint32(560).bool(message.listensUnhealthy);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -29268,6 +29293,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.failsHealthCheck = reader.bool();
                             message._failsHealthCheck = "failsHealthCheck";
+                            continue;
+                        }
+                    case 70: {
+                            if (wireType !== 0)
+                                break;
+                            message.listensUnhealthy = reader.bool();
+                            message._listensUnhealthy = "listensUnhealthy";
                             continue;
                         }
                     case 8: {
@@ -29657,6 +29689,7 @@ export const skep = $root.skep = (() => {
             TaskStatus.prototype.mark = null;
             TaskStatus.prototype.awaySinceMs = null;
             TaskStatus.prototype.isPassive = null;
+            TaskStatus.prototype.startingSinceMs = null;
 
             let $oneOfFields;
 
@@ -29693,6 +29726,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(TaskStatus.prototype, "_isPassive", {
                 get: $util.oneOfGetter($oneOfFields = ["isPassive"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(TaskStatus.prototype, "_startingSinceMs", {
+                get: $util.oneOfGetter($oneOfFields = ["startingSinceMs"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -29738,6 +29777,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(113).double(message.awaySinceMs);
                 if (message.isPassive != null)
                     writer.uint32(120).bool(message.isPassive);
+                if (message.startingSinceMs != null)
+                    writer.uint32(561).double(message.startingSinceMs);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -29882,6 +29923,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.isPassive = reader.bool();
                             message._isPassive = "isPassive";
+                            continue;
+                        }
+                    case 70: {
+                            if (wireType !== 1)
+                                break;
+                            message.startingSinceMs = reader.double();
+                            message._startingSinceMs = "startingSinceMs";
                             continue;
                         }
                     }

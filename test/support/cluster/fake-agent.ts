@@ -3,14 +3,15 @@ import type { Subscription } from '#base/watch-queue.js'
 import { withRejection } from '#manager/orchestrator/rules/reject-task.js'
 import type { Store } from '#manager/store/store.js'
 import type { StoreEvent } from '#manager/store/store.js'
+import { errorFields } from '#model/monitoring/failure-message.js'
 import type { ContainerStatus, Task, TaskStatus } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 
 /**
  * The fate of a task: it runs, fails soon after its start, exits with 0, is rejected (missing image), never finishes
- * preparing, or runs and ignores the request to stop.
+ * preparing, runs and ignores the request to stop, or runs without ever passing its health check.
  */
-export type Behaviour = 'run' | 'fail' | 'complete' | 'reject' | 'hang' | 'stubborn'
+export type Behaviour = 'run' | 'fail' | 'complete' | 'reject' | 'hang' | 'stubborn' | 'late'
 
 /**
  * Acts as the agents of all nodes: moves tasks to their desired state at once, and stops them on request. Nodes in
@@ -89,12 +90,18 @@ export class FakeAgent implements Disposable {
             timestampMs: nowMs,
             appliedAtMs: nowMs,
             message: 'agent',
+            ...(state === TaskState.starting && this.lateFields(nowMs)),
+            ...(state === TaskState.running && task.status.state === TaskState.starting && { err: '' }),
             ...(state === TaskState.failed && this.failure),
             ...(state === TaskState.running && { container: { ...this.container, ...task.status.container } }),
           }),
         })
       }
     })
+  }
+
+  private lateFields(nowMs: number): Partial<TaskStatus> {
+    return { ...errorFields({ kind: 'unhealthy' }), startingSinceMs: nowMs, container: { ...this.container, pid: 1 } }
   }
 
   private next(task: Task): TaskState | undefined {
@@ -105,6 +112,7 @@ export class FakeAgent implements Disposable {
     if (behaviour === 'hang') return TaskState.preparing
     if (behaviour === 'reject') return TaskState.rejected
     if (task.desiredState < TaskState.running) return TaskState.ready
+    if (behaviour === 'late') return task.isGivenUp ? TaskState.failed : TaskState.starting
     if (state < TaskState.running) return TaskState.running
     if (behaviour === 'fail') return TaskState.failed
     return behaviour === 'complete' ? TaskState.complete : undefined

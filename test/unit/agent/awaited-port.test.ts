@@ -1,55 +1,54 @@
 import { strict as assert } from 'node:assert'
 import { findAwaitedPort, type PortFacts } from '#agent/network/readiness/awaited-port.js'
-import { IdleMeter } from '#agent/network/readiness/idle-meter.js'
 
 function judge(facts: Partial<PortFacts>): string {
   const none = { routed: [], published: [], exposed: [], before: undefined, open: [], hidden: [] }
   const awaited = findAwaitedPort({ ...none, ...facts })
   if (!awaited) return 'ready'
-  const end = awaited.neededBy ? `fails for its ${awaited.neededBy}` : 'goes on'
-  return `${awaited.port ?? 'any'}: ${end} after ${awaited.idleMs / 1e3} s`
+  const end = awaited.neededBy ? `is late for its ${awaited.neededBy}` : 'goes on'
+  return `${awaited.port ?? 'any'}: ${end} after ${awaited.waitMs / 1e3} s`
 }
 
 describe('the port that a starting task waits for', () => {
   const cases: [string, Partial<PortFacts>, string][] = [
-    ['is each of its routes', { routed: [80, 81], open: [80] }, '81: fails for its route after 20 s'],
-    ['gets long for a first start', { routed: [80] }, '80: fails for its route after 150 s'],
-    ['gets less time in an update', { routed: [80], before: [80] }, '80: fails for its route after 40 s'],
-    ['is soon given up on loopback', { routed: [80], hidden: [80] }, '80: fails for its route after 20 s'],
-    ['is one of the published ports', { published: [80, 443] }, '80: fails for its publication after 150 s'],
-    ['is not stood in for by another', { published: [80], open: [3000] }, '80: fails for its publication after 20 s'],
-    ['is the one on loopback', { published: [443, 80], hidden: [80] }, '80: fails for its publication after 20 s'],
+    ['is each of its routes', { routed: [80, 81], open: [80] }, '81: is late for its route after 20 s'],
+    ['gets long for a first start', { routed: [80] }, '80: is late for its route after 100 s'],
+    ['gets less time in an update', { routed: [80], before: [80] }, '80: is late for its route after 60 s'],
+    ['is soon given up on loopback', { routed: [80], hidden: [80] }, '80: is late for its route after 20 s'],
+    ['is one of the published ports', { published: [80, 443] }, '80: is late for its publication after 100 s'],
+    ['is not stood in for by another', { published: [80], open: [3000] }, '80: is late for its publication after 20 s'],
+    ['is the one on loopback', { published: [443, 80], hidden: [80] }, '80: is late for its publication after 20 s'],
     ['is 443 beside 80 only briefly', { published: [80, 443], open: [80] }, '443: goes on after 2 s'],
     ['is not 443 if that was closed before', { published: [80, 443], before: [80], open: [80] }, 'ready'],
     [
       'is 443 if that was open before',
       { published: [80, 443], before: [80, 443], open: [80] },
-      '443: fails for its publication after 40 s',
+      '443: is late for its publication after 60 s',
     ],
     [
       "gets long beside Erlang's ports",
       { routed: [4000], open: [4369, 41234] },
-      '4000: fails for its route after 150 s',
+      '4000: is late for its route after 100 s',
     ],
     [
       'gets long beside another if the image names it',
       { routed: [8080], exposed: [8080], open: [9090] },
-      '8080: fails for its route after 150 s',
+      '8080: is late for its route after 100 s',
     ],
     ['is not a port that is no longer published', { published: [81], before: [80], open: [81] }, 'ready'],
     ["is not a debugger's", { published: [9229, 3000], before: [3000, 9229], open: [3000] }, 'ready'],
     [
       'is not stood in for by a debugger',
       { published: [9229, 3000], open: [9229] },
-      '3000: fails for its publication after 150 s',
+      '3000: is late for its publication after 100 s',
     ],
     ['is none for a worker with a debugger', { published: [9229], before: [] }, 'ready'],
-    ["is the image's for a new database", { exposed: [3306] }, '3306: goes on after 10 s'],
+    ["is the image's for a new database", { exposed: [3306] }, '3306: goes on after 30 s'],
     ['is any if the image names none', {}, 'any: goes on after 2 s'],
     ["is none for a worker with its server's image", { exposed: [8000], before: [] }, 'ready'],
-    ['is the one that callers had', { before: [9000] }, '9000: fails for its callers after 40 s'],
+    ['is the one that callers had', { before: [9000] }, '9000: is late for its callers after 60 s'],
     ['may change for callers', { before: [9000], open: [9001] }, 'ready'],
-    ['is not on loopback for callers', { exposed: [6379], hidden: [6379] }, '6379: fails for its callers after 20 s'],
+    ['is not on loopback for callers', { exposed: [6379], hidden: [6379] }, '6379: is late for its callers after 20 s'],
     [
       'is a late one too',
       { exposed: [4369, 5671, 5672], before: [4369, 5672], open: [4369] },
@@ -58,17 +57,4 @@ describe('the port that a starting task waits for', () => {
     ["is not the image's beside a route", { routed: [8080], exposed: [80], open: [8080] }, 'ready'],
   ]
   for (const [name, facts, expected] of cases) it(name, () => assert.equal(judge(facts), expected))
-})
-
-describe('a starting container', () => {
-  it('is idle only when it has hardly used a CPU for the whole time', () => {
-    let cpuSeconds = 0
-    const meter = new IdleMeter(() => cpuSeconds)
-    const idleAt = Array.from({ length: 45 }, (_, second) => second).filter((second) => {
-      // It works for 30 s. Then only its health check runs.
-      cpuSeconds += second <= 30 ? 0.5 : 0.01
-      return meter.isIdle(second * 1_000, 10_000)
-    })
-    assert.deepEqual(idleAt, [40, 41, 42, 43, 44])
-  })
 })

@@ -7,6 +7,8 @@ export interface View {
   /** The stack that was asked for. */
   stack: string | undefined
   nowMs: number
+  /** The last lines of the tasks that problems are about, by task. */
+  logs?: ReadonlyMap<string, readonly string[]>
 }
 
 export function cut(text: string, columns: number): string {

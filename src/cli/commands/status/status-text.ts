@@ -35,7 +35,7 @@ function describeScope({ Hostname: host, Role, Stacks, WhyStale }: StatusReport,
 }
 
 /** Warnings get one line each, so that they never push a problem off the screen. */
-function findingLines(findings: readonly StatusFinding[], { columns }: View): string[] {
+function findingLines(findings: readonly StatusFinding[], { columns, logs }: View): string[] {
   const merged = mergeHosts(findings)
   const [problems = [], warnings = []] = ['problem', 'warning'].map((level) =>
     merged.filter(({ Level }) => Level === level),
@@ -43,8 +43,9 @@ function findingLines(findings: readonly StatusFinding[], { columns }: View): st
   const lines = [
     ...problems
       .slice(0, shownMax.problem)
-      .flatMap(({ Message, Remedy }) => [
+      .flatMap(({ Message, Remedy, Failure }) => [
         ...wrapAfter('PROBLEM  ', Message, columns),
+        ...(logs?.get(Failure?.TaskID ?? '') ?? []).map((line) => cut(`         | ${line}`, columns)),
         ...(Remedy === undefined ? [] : wrapAfter('         -> ', Remedy, columns)),
       ]),
     ...warnings.slice(0, shownMax.warning).map(({ Message }) => cut(`WARNING  ${escapeControls(Message)}`, columns)),

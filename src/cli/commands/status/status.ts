@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
+import { readStartLogs } from './start-logs.js'
 import { statusText } from './status-text.js'
 
 export const status = verb({
@@ -21,7 +22,12 @@ export const status = verb({
     stdout.write(
       flags.format === 'json'
         ? `${JSON.stringify(report, undefined, 4)}\n`
-        : statusText(report, { ...screen, stack, nowMs: clock.nowMs() }),
+        : statusText(report, {
+            ...screen,
+            stack,
+            nowMs: clock.nowMs(),
+            logs: await readStartLogs(context, report.Findings),
+          }),
     )
     return report.Findings.some(({ Level }) => Level === 'problem') ? 1 : 0
   },

@@ -349,6 +349,47 @@ describe('the container controller', () => {
     assert.equal(engine.events.subscriberCount, 0)
   })
 
+  describe('of a task with the defaults that fails its health check before it is ready', () => {
+    const task = taskOf('t', { hasDefaults: true }, { healthCheck: check })
+    const startLate = async () => {
+      const controller = controllerOf(task)
+      await controller.prepare(never)
+      const end = controller.start(never, unchanged).then(
+        () => 'started',
+        (thrown: Error) => thrown.message,
+      )
+      await settle()
+      engine.health(name, 'unhealthy', ['step 36'])
+      await settle()
+      return { controller, end }
+    }
+
+    it('says why, lets it run, and starts it when the check passes', async () => {
+      const { controller, end } = await startLate()
+      const { err, container } = await controller.observe()
+      assert.deepEqual([err, container?.listensUnhealthy], ['unhealthy container: step 36', true])
+      engine.health(name, 'healthy')
+      assert.deepEqual([await end, (await controller.observe()).err], ['started', ''])
+      assert.deepEqual(engine.calls, [`create ${name}`, `start ${name}`])
+    })
+
+    it('fails it at once if it crashes', async () => {
+      const { end } = await startLate()
+      engine.exit(name, 3)
+      assert.equal(await end, 'task: non-zero exit (3)')
+    })
+
+    for (const [when, change] of [
+      ['the managers give it up', { isGivenUp: true }],
+      ['a leader of 0.5.0 drops its mark', { hasDefaults: false }],
+    ] as const)
+      it(`stops it if ${when}`, async () => {
+        const { controller, end } = await startLate()
+        controller.update({ ...task, ...change })
+        assert.deepEqual([await end, engine.calls.at(-1)], ['unhealthy container: step 36', `stop ${name} 10`])
+      })
+  })
+
   it('says what the health check printed last, on one line of limited length', async () => {
     const endOf = async (id: string, wasHealthy: boolean, ...outputs: string[]): Promise<string> => {
       const controller = controllerOf(taskOf(id, {}, { healthCheck: check }))

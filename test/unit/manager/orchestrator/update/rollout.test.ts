@@ -70,6 +70,7 @@ class SteppedRollout {
       isDirty: (one) => one.specVersion !== 2,
       isStopping: (one) => !isWanted(one) && one.status.state <= TaskState.running,
       isHeard: () => true,
+      startLeftMs: () => Infinity,
       withoutNode: () => 0,
       mustWait: () => false,
       make: (key) => {

@@ -1,0 +1,102 @@
+import { anySignal } from '#base/abort.js'
+import type { ContainerInspectResponse } from '#model/engine-api/container.js'
+import type { EventMessage } from '#model/engine-api/system.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { errorFields } from '#model/monitoring/failure-message.js'
+import { deepEqual } from '#model/schema/equality.js'
+import { mayStartSlowly } from '#model/services/slow-start.js'
+import type { ListeningPorts, Task } from '#model/task.js'
+import { nextEvent } from './container-health.js'
+import { type Observed, TaskError } from './controller.js'
+import type { TaskPorts } from './task-engine.js'
+import { unhealthyFailure } from './unhealthy.js'
+
+export interface StartWait {
+  /** Returns the task's container. Throws if it has exited with an error. */
+  inspect: () => Promise<ContainerInspectResponse>
+  /** Undefined without a health check. */
+  events: AsyncIterable<EventMessage> | undefined
+  changed: () => void
+  signal: AbortSignal
+}
+
+/**
+ * Waits until a task's container is ready: it is healthy, and its ports are open. A task is late once its health check has
+ * used its retries, or a port has stayed closed for too long. That ends the task, unless it may start slowly.
+ */
+export class ContainerStart {
+  /** The health check has failed, but the program takes connections. */
+  listensUnhealthy = false
+  private ofHealth: Failure | undefined
+  private ofPorts: Failure | undefined
+  private hasReported = false
+  private ending = new AbortController()
+
+  constructor(
+    private task: Task,
+    private readonly ports: TaskPorts | undefined,
+  ) {}
+
+  /** The managers may have given the task up. A leader of 0.5.0 drops its mark, and sets no limit of its own. */
+  update(task: Task): void {
+    this.task = task
+    this.endIfLate()
+  }
+
+  /** Why the task is not ready. Once that is over, the error is empty, which clears the task's status. */
+  observe(): Partial<Observed> {
+    const failure = this.ofHealth ?? this.ofPorts
+    return failure ? errorFields(failure) : this.hasReported ? { err: '' } : {}
+  }
+
+  /** Returns the open ports of a task that is ready by its port. A container that ends with code 0 needs no health. */
+  async waitUntilReady({ events, changed, ...wait }: StartWait): Promise<ListeningPorts | undefined> {
+    this.ending = new AbortController()
+    using signal = anySignal(wait.signal, this.ending.signal)
+    const note = (kind: 'ofHealth' | 'ofPorts', failure: Failure | undefined): void => {
+      if (deepEqual(failure, this[kind])) return
+      this[kind] = failure
+      this.hasReported = true
+      this.endIfLate()
+      signal.throwIfAborted()
+      changed()
+    }
+    const inspect = async (): Promise<ContainerInspectResponse> => {
+      const container = await wait.inspect()
+      const health = container.State?.Running ? container.State.Health : undefined
+      // Each check may print something else, and each new text would be a write to the store.
+      note('ofHealth', health?.Status === 'unhealthy' ? (this.ofHealth ?? unhealthyFailure(health)) : undefined)
+      return container
+    }
+    const checks = events?.[Symbol.asyncIterator]()
+    const waitForHealth = async (...statuses: string[]): Promise<void> => {
+      while (checks) {
+        const { Running: isRunning, Health: health } = (await inspect()).State ?? {}
+        if (!isRunning || statuses.includes(health?.Status ?? '')) return
+        if (!(await nextEvent(checks, signal))) throw new TaskError('the engine is shutting down')
+      }
+    }
+    const onProblem = (detail: string, isLate = false): void =>
+      note('ofPorts', { kind: isLate ? 'not-ready' : 'obstacle', detail })
+    try {
+      await waitForHealth('healthy', 'unhealthy')
+      const listening = await this.ports?.waitUntilOpen(this.task, inspect, onProblem, signal)
+      note('ofPorts', undefined)
+      if (this.ofHealth) {
+        this.listensUnhealthy = true
+        changed()
+        await waitForHealth('healthy')
+      }
+      return listening
+    } finally {
+      this.ofHealth = this.ofPorts = undefined
+      this.listensUnhealthy = false
+    }
+  }
+
+  private endIfLate(): void {
+    if (mayStartSlowly(this.task)) return
+    if (this.ofHealth) this.ending.abort(new TaskError(this.ofHealth))
+    else if (this.ofPorts?.kind === 'not-ready') this.ending.abort(new TaskError(this.ofPorts.detail ?? ''))
+  }
+}

@@ -1,0 +1,89 @@
+import { messageOf } from '#base/errors.js'
+import { plainLine } from '#base/plain-line.js'
+import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
+import { dataRollbackCommand } from '#model/stacks/revision-snapshot.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import type { Context } from '../context.js'
+import type { ProgressLines } from './lines.js'
+import { followLines } from './task-log.js'
+import { isWanted } from './task-states.js'
+
+/** Shorter starts are ordinary. */
+const slowAfterMs = 10_000
+/** More logs at once could not be read. */
+const logsMax = 4
+
+interface Start {
+  taskId: string
+  sinceMs: number
+  /** Set once its log is shown. */
+  log?: AbortController
+}
+
+/** Shows the log of each service of `skep deploy` whose task is slow to start, and says once how to go back. */
+export class SlowStarts {
+  /** The sentences on how to go back. Empty until a task is slow, and if there is no way back. */
+  wayBack: string[] = []
+  /** By the name of the service. */
+  private readonly starts = new Map<string, Start>()
+  private hasAdvised = false
+  private isEnded = false
+
+  /** `mayGoBack` is false if the command undoes its changes by itself. */
+  constructor(
+    private readonly context: Context,
+    private readonly lines: ProgressLines,
+    private readonly options: { quiet: boolean; mayGoBack: boolean },
+  ) {}
+
+  /** Call it in each round, and without tasks once the service has its verdict. */
+  async update({ Spec: spec, Skep: extensions }: SwarmService, tasks: readonly SwarmTask[]): Promise<void> {
+    const [name = '', stack] = [spec?.Name, spec?.Labels?.[stackLabel]]
+    if (this.isEnded || !extensions?.Defaults || stack === undefined) return
+    const starting = tasks.filter((task) => isWanted(task) && task.Status?.State === 'starting')
+    const start = this.starts.get(name)
+    const task = starting.find(({ ID }) => ID === start?.taskId)
+    const nowMs = this.context.clock.monotonicMs()
+    if (!start || !task) {
+      start?.log?.abort()
+      this.starts.delete(name)
+      if (starting[0]) this.starts.set(name, { taskId: starting[0].ID ?? '', sinceMs: nowMs })
+      return
+    }
+    if (start.log || nowMs - start.sinceMs < slowAfterMs) return
+    if ([...this.starts.values()].filter(({ log }) => log).length >= logsMax) return
+    const log = (start.log = new AbortController())
+    const advises = !this.hasAdvised && this.options.mayGoBack
+    this.hasAdvised = true
+    // Without the advice, the deployment is still worth waiting for.
+    if (advises) this.wayBack = await this.findWayBack(stack).catch(() => [])
+    if (this.options.quiet || log.signal.aborted) return
+    this.lines.show({ text: `${name} is still starting. Its log follows.` })
+    if (advises) for (const text of this.wayBack) this.lines.show({ text })
+    void this.showLog(name, task, log.signal)
+  }
+
+  end(): void {
+    this.isEnded = true
+    for (const { log } of this.starts.values()) log?.abort()
+  }
+
+  private async showLog(name: string, task: SwarmTask, signal: AbortSignal): Promise<void> {
+    try {
+      for await (const line of followLines(this.context, task, signal))
+        if (!signal.aborted) this.lines.show({ text: `${name} | ${plainLine(line)}` })
+    } catch (thrown) {
+      if (!signal.aborted) this.lines.show({ text: `Cannot follow the log of ${name}: ${messageOf(thrown)}` })
+    }
+  }
+
+  private async findWayBack(stack: string): Promise<string[]> {
+    const { Revisions: revisions, RollbackTo: target } = await this.context.api.stacks.inspect(stack)
+    const newest = revisions.at(-1)
+    if (target === undefined || newest?.Outcome !== 'running' || newest.Cause === 'rollback') return []
+    const plain = `To stop it and go back now, run "skep stack rollback --to ${target} ${stack}".`
+    if (newest.Snapshot?.State !== 'kept') return [plain]
+    const command = dataRollbackCommand(stack, newest.Number - 1)
+    return [plain, `To take the data back too, which drops all writes since this deployment began, run "${command}".`]
+  }
+}

@@ -1,0 +1,25 @@
+/* In a stack of `skep deploy`, a slow start is no failure. Nodes only report it, and the leader limits it in deployments. */
+import type { Failure } from '../monitoring/failure.js'
+import { failureOfStatus } from '../monitoring/failure-of.js'
+import { TaskState } from '../task-state.js'
+import type { Task } from '../task.js'
+
+/** Whether the task's node lets it run for as long as it is not ready. */
+export function mayStartSlowly({ hasDefaults, isGivenUp }: Pick<Task, 'hasDefaults' | 'isGivenUp'>): boolean {
+  return hasDefaults === true && !isGivenUp
+}
+
+/** Whether the task's program runs, and its node waits for it without a limit. */
+export function isStartingSlowly({ hasDefaults, status }: Task): boolean {
+  return hasDefaults === true && status.state === TaskState.starting && (status.container?.pid ?? 0) > 0
+}
+
+/** Whether a task that is starting would have been stopped for this failure, if it could not start slowly. */
+export function makesLate(failure: Failure | undefined): boolean {
+  return failure?.kind === 'unhealthy' || failure?.kind === 'not-ready'
+}
+
+/** Whether the task's health check has used its retries, or a port has stayed closed for longer than in a usual start. */
+export function isLate(task: Task): boolean {
+  return isStartingSlowly(task) && makesLate(failureOfStatus(task.status))
+}
