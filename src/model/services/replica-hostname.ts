@@ -2,7 +2,6 @@
  * The host name of a replica of `skep deploy` whose file sets none. Programs such as RabbitMQ keep their data under it, so
  * it outlasts tasks, nodes and the swarm.
  */
-import { createHash } from 'node:crypto'
 import { isHelperJob } from '../jobs/helper-job.js'
 import type { Service, ServiceSpec } from '../service.js'
 import { TaskState } from '../task-state.js'
@@ -46,12 +45,19 @@ export function usualHostname(serviceName: string, key: string): string {
   const end = `-${key.slice(0, shortIdLength)}`
   const plain = serviceName.replace('_', '-')
   if (isHostnameLabel(plain + end)) return plain + end
-  const digest = createHash('sha256').update(serviceName).digest('hex').slice(0, digestLength)
+  const digest = digestOf(serviceName)
   const stem = plain
     .toLowerCase()
     .replaceAll(/[^a-z\d]+/g, '-')
     .slice(0, labelLengthMax - end.length - digestLength - 1)
   return `${stem}-${digest}`.replace(/^-+/, '') + end
+}
+
+/** FNV-1a with 32 bits. Data is stored under these names, so this must never change. */
+function digestOf(text: string): string {
+  let hash = 0x811c9dc5
+  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193)
+  return (hash >>> 0).toString(16).padStart(digestLength, '0')
 }
 
 /** RFC 1123, section 2.1, in lower case. */
