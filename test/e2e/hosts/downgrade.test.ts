@@ -13,6 +13,8 @@ import { skipBecause } from '../../support/skip.js'
 
 const slowly = { timeoutMs: 60_000 }
 const unknownTable = /unknown table \\?"that needs skep 0\.5\.0 or later/
+const tooOld = /this manager runs skep 0\.5\.0, but the swarm needs 0\.6\.0 or later/
+const feature = 'sharing a namespace with another service'
 
 /** Each test goes on with the swarm of the one before. */
 describe('one of three managers that goes back to an earlier release', function () {
@@ -26,10 +28,10 @@ describe('one of three managers that goes back to an earlier release', function 
   let logStart = 0
 
   before(async function () {
-    if (!isInHistory('0.3.0')) skipBecause(this, 'the earlier releases need the git history: git fetch --unshallow')
+    if (!isInHistory('0.4.0')) skipBecause(this, 'the earlier releases need the git history: git fetch --unshallow')
     this.timeout(600_000)
-    await earlierDaemon('0.3.0')
     await earlierDaemon('0.4.0')
+    await earlierDaemon('0.5.0')
     lab = await startSwarm({ hosts: 3, managers: 3, heartbeat: '1s' })
     first = lab.host(1)
     second = lab.host(2)
@@ -46,9 +48,19 @@ describe('one of three managers that goes back to an earlier release', function 
 
   const oldLog = (): string => readFileSync(old.logPath, 'utf8').slice(logStart)
   const readDoctor = async (): Promise<string> => (await first.trySkep('doctor')).stdout
-  const useFeature = (): Promise<string> => first.skep('swarm', 'update', '--data-path-mtu', '1400')
 
-  async function downgrade(release: '0.3.0' | '0.4.0', refusal: RegExp): Promise<void> {
+  async function useFeature(): Promise<true> {
+    const { status, body } = await first.api('POST', '/services/create', {
+      Name: 'pod_app',
+      Labels: { 'com.docker.stack.namespace': 'pod' },
+      Mode: { Replicated: { Replicas: 0 } },
+      TaskTemplate: { ContainerSpec: { Image: 'busybox', Skep: { SharedNamespaces: { Network: 'vpn' } } } },
+    })
+    assert.equal(status, 201, body)
+    return true
+  }
+
+  async function downgrade(release: '0.4.0' | '0.5.0', refusal: RegExp): Promise<void> {
     await old.stop()
     logStart = readFileSync(old.logPath, 'utf8').length
     await old.downgrade(await earlierDaemon(release))
@@ -59,14 +71,14 @@ describe('one of three managers that goes back to an earlier release', function 
       'the leader names the manager',
       async () => {
         const stdout = await readDoctor()
-        return /manager on h3 does not start\. It runs skep 0\.4\.0, .* used --data-path-mtu/.test(stdout) && stdout
+        return /manager on h3 does not start\. It runs skep 0\.5\.0, .* used sharing a namespace/.test(stdout) && stdout
       },
       slowly,
     )
 
-  it('cannot be 0.3.0, although the swarm can go back to 0.4.0', async () => {
-    assert.match(await first.skep('info'), /Can Go Back To: 0\.4\.0 /)
-    await downgrade('0.3.0', /unknown table \\?"usedToken/)
+  it('cannot be 0.4.0, although the swarm can go back to 0.5.0', async () => {
+    assert.match(await first.skep('info'), /Can Go Back To: 0\.5\.0 /)
+    await downgrade('0.4.0', unknownTable)
     await old.upgrade()
     await allWell(old, 60_000)
   })
@@ -74,14 +86,14 @@ describe('one of three managers that goes back to an earlier release', function 
   it('stops at the first use of a feature that it has missed, and keeps its containers', async () => {
     await old.stop()
     await eventually('the feature is used', useFeature, slowly)
-    assert.match(await first.skep('info'), /Can Go Back To: 0\.5\.0 \(the swarm has used --data-path-mtu\)/)
-    await downgrade('0.4.0', unknownTable)
+    assert.match(await first.skep('info'), /Can Go Back To: 0\.6\.0 \(the swarm has used sharing a namespace/)
+    await downgrade('0.5.0', tooOld)
     assert.doesNotMatch(await waitForProblem(), /cannot reach h3/)
     assert.deepEqual(await containerIds(old), containers)
   })
 
   it('does not lead, even if only it and one other manager are left', async () => {
-    const countFailures = (): number => oldLog().split(unknownTable).length
+    const countFailures = (): number => oldLog().split(tooOld).length
     await second.stop()
     await first.restart()
     const before = countFailures()
@@ -97,7 +109,7 @@ describe('one of three managers that goes back to an earlier release', function 
     await old.upgrade()
     await allWell(old, 60_000)
     const record = join(old.dataRoot, 'swarm/raft/release-min')
-    await eventually('its package can know', () => readFileSync(record, 'utf8') === '0.5.0\n--data-path-mtu\n')
+    await eventually('its package can know', () => readFileSync(record, 'utf8') === `0.6.0\n${feature}\n`)
     assert.deepEqual(await containerIds(old), containers)
   })
 
@@ -120,7 +132,7 @@ describe('one of three managers that goes back to an earlier release', function 
         return listSnapshots() !== before
       })
     }
-    await downgrade('0.4.0', /the snapshot of the store is damaged: a change names the unknown table/)
+    await downgrade('0.5.0', tooOld)
     await waitForProblem()
     await eventually(
       'it does not start from an earlier snapshot',
@@ -133,7 +145,7 @@ describe('one of three managers that goes back to an earlier release', function 
   })
 
   it('works on as a worker after the command that the problem prints', async () => {
-    await downgrade('0.4.0', unknownTable)
+    await downgrade('0.5.0', tooOld)
     await followAdvice(first, await waitForProblem(), 'node-faults.ts: node demote', { naming: 'h3' })
     const isWell = async (): Promise<boolean> => (await old.skep('info', '-f', '{{.Swarm.Error}}')) === ''
     await eventually('it is a worker', isWell, slowly)
@@ -150,7 +162,7 @@ describe('one of three managers that goes back to an earlier release', function 
     await old.skep('swarm', 'leave')
     await assert.rejects(
       old.skep('swarm', 'init', '--from', backup, '--passphrase-file', passphrase),
-      /the backup is of skep 0\.5\.0, and this host runs 0\.4\.0/,
+      /the backup is of skep 0\.6\.0, and this host runs 0\.5\.0/,
     )
   })
 })
