@@ -1,9 +1,11 @@
+import { namespaceOwnerOf } from '#model/containers/shared-namespaces.js'
 import type { EndpointSettings } from '#model/engine-api/network.js'
 import { isHttpNetwork } from '#model/http/http-network.js'
 import type { Network } from '#model/network.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import type { NetworkAttachment, Task } from '#model/task.js'
 import { TaskError } from './controller.js'
+import { withOwnAddresses } from './own-addresses.js'
 
 /** Sets up cluster networks in this node's engine. */
 export interface ClusterNetworks {
@@ -24,6 +26,9 @@ const nodeLocal = ['host', 'bridge', 'none']
 
 /** Sets up the networks of a task. Throws `TaskError` if this node cannot join one of them. */
 export async function attach(task: Task, cluster: ClusterNetworks | undefined): Promise<AttachmentPlan> {
+  const owner = namespaceOwnerOf({ labels: task.serviceAnnotations.labels, task: task.spec }, 'network')
+  // The service's name stands for its container until the start.
+  if (owner !== undefined) return { mode: `container:${owner}`, endpoints: {} }
   const endpoints: Record<string, EndpointSettings> = {}
   const ordered = [...task.networks].sort((a, b) => rankOf(a) - rankOf(b))
   // A route does not take the default network from a task that names none.
@@ -31,7 +36,8 @@ export async function attach(task: Task, cluster: ClusterNetworks | undefined): 
   for (const attachment of ordered) {
     const name = await networkName(attachment, cluster)
     // The node's own networks do not resolve names.
-    endpoints[name] = nodeLocal.includes(name) ? {} : endpointSettings(task, attachment)
+    const settings = nodeLocal.includes(name) ? {} : endpointSettings(task, attachment)
+    endpoints[name] = withOwnAddresses(task, attachment, settings)
   }
   const [main] = Object.keys(endpoints)
   return { mode: main ?? 'default', endpoints: main === 'host' || main === 'none' ? {} : endpoints }

@@ -1,6 +1,7 @@
 import { anySignal } from '#base/abort.js'
 import { delay, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
+import { mainAttachmentOf } from '#model/networks/main-network.js'
 import type { ProbeRequest, TrafficCheck, TrafficProbe } from '#model/services/traffic-check.js'
 import type { Task, TrafficStatus } from '#model/task.js'
 import type { Controller, Observed } from './controller.js'
@@ -109,8 +110,9 @@ export class TrafficChecks extends ForwardingController {
 }
 
 /** An address that clients use, because a program that listens only on loopback cannot serve them. */
-export function checkedAddressOf({ networks }: Task): string {
-  const attached = networks.filter(({ addresses }) => addresses.length > 0)
+export function checkedAddressOf(task: Task): string {
+  const main = mainAttachmentOf(task)
+  const attached = [...(main ? [main] : []), ...task.networks].filter(({ addresses }) => addresses.length > 0)
   const [cidr = '127.0.0.1'] = (attached.find(({ network }) => !network.spec.ingress) ?? attached[0])?.addresses ?? []
   return cidr.split('/', 1)[0] as string
 }

@@ -15,6 +15,7 @@ import { HttpDevice } from './http/http-device.js'
 import { linkLocalAddressOfNode } from './ingress/node-address.js'
 import { IngressRouter } from './ingress/ingress-router.js'
 import { findIpv4Listeners } from './ingress/ipv4-listeners.js'
+import { MainAddresses } from './main-address/main-addresses.js'
 import { PathProbe } from './path-probe.js'
 import { FormerPrimaries } from './primaries/former-primaries.js'
 import { SizeProbe } from './size-probe.js'
@@ -100,6 +101,7 @@ export class ClusterNetworking implements Disposable {
     tables.openPorts = () => this.ingress.openPorts
     tables.refusedPorts = () => this.ingress.refusedPorts
     controller.watch(this.balancer)
+    controller.watch(new MainAddresses(log))
     controller.watch(this.ingress)
     controller.watch(this.formerPrimaries)
     controller.encryption.listen({ announce: () => deps.announce?.(), moved: () => this.syncEncryptedRemotes() })

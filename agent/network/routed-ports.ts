@@ -3,10 +3,13 @@ import { unavailable } from '#base/errors.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { Nft } from '#engine/kernel/nft.js'
 import { readTcpSockets, TcpState, type TcpSocket } from '#engine/kernel/tcp-sockets.js'
+import { sharedNetworkLabel } from '#model/containers/shared-namespaces.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { httpAddressOf, isHttpNetwork } from '#model/http/http-network.js'
 import { parseHttpRoutes, type HttpRoute } from '#model/http/http-route.js'
 import { sessionPorts } from '#model/networks/known-ports.js'
+import { mainAddressOf } from '#model/networks/main-network.js'
+import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
 import { isReadyByPort } from '#model/services/readiness.js'
 import { mayBeAwaited } from '#model/services/sleep.js'
 import { portOfTask } from '#model/http/task-routes.js'
@@ -55,6 +58,7 @@ export class RoutedPorts {
     onProblem: PortWait['onProblem'],
     signal: AbortSignal,
   ): Promise<ListeningPorts | undefined> {
+    if (sharedNetworkLabel in task.serviceAnnotations.labels) return undefined
     const wait = { inspect, onProblem, signal }
     const routed = httpAddressOf(task)
     if (isReadyByPort(task)) {
@@ -152,7 +156,10 @@ export class RoutedPorts {
     refuseConnections(container.NetworkSettings?.SandboxKey ?? '', own, 3 * limitMs + refusalMarginMs)
     const { clock } = this.deps
     const fromMs = clock.monotonicMs()
-    const isFromProxy = ({ address, remoteAddress }: TcpSocket): boolean => address === own && remoteAddress !== own
+    const main = mainAddressOf(container)
+    const subnet = parseSubnet(task.networks.find(({ network }) => isHttpNetwork(network.spec))?.addresses[0] ?? '')
+    const isFromProxy = ({ address, remoteAddress }: TcpSocket): boolean =>
+      remoteAddress !== own && (address === own || (address === main && containsAddress(subnet, remoteAddress)))
     while ((await readTcpSockets(container.State?.Pid ?? 0, openStates)).some(isFromProxy)) {
       const waitedMs = clock.monotonicMs() - fromMs
       if (waitedMs >= limitMs) return
@@ -207,7 +214,7 @@ function refuseConnections(netns: string, address: string, forMs: number): void 
     `set closed { type ipv4_addr; flags timeout; elements = { ${address} timeout ${Math.min(Math.ceil(forMs / 1e3), 86_400)}s } }
   chain input {
     type filter hook input priority filter; policy accept;
-    ip daddr @closed ip saddr != ${address} tcp flags & (syn | ack) == syn reject with tcp reset
+    tcp flags & (syn | ack) == syn ct original ip daddr @closed ip saddr != ${address} reject with tcp reset
   }`,
   )
 }

@@ -13,6 +13,7 @@ import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { containerNameOf } from '#model/stacks/container-name.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { replicaNamesOf } from './replica-names.js'
 import type { ReadTx } from '../store/store.js'
 
 /* The fields of the network tables that only the nodes' name servers read. */
@@ -77,9 +78,9 @@ function templateNodeOf(id: string, node: Node | undefined): TemplateNode {
 export function stackNamesOf(
   spec: Service['spec'],
   aliases: readonly string[] | undefined,
-): Pick<NetworkService, 'stack' | 'nameInStack'> {
+): Pick<NetworkService, 'stack' | 'nameInStack' | 'replicaNames'> {
   const [stack, name] = [spec.labels[stackLabel], containerNameOf(spec)]
   if (stack === undefined || !aliases) return {}
   const isWithheld = name !== undefined && !aliases.some((alias) => alias.toLowerCase() === name)
-  return { stack, ...(isWithheld && { nameInStack: name }) }
+  return { stack, ...(isWithheld && { nameInStack: name }), ...replicaNamesOf(spec, aliases) }
 }

@@ -3,6 +3,8 @@
  * prefixes are `172.17.0.0/16`, times are milliseconds since the Unix epoch.
  */
 
+import type { EndpointRole } from '#model/engine-api/network.js'
+
 /** An IP version. */
 export type Family = 4 | 6
 
@@ -84,8 +86,17 @@ export interface NetworkMember {
   ipv6Address: string
 }
 
+/** What makes a task's several addresses look like the one address of a container. */
+export interface OwnAddressing {
+  role?: EndpointRole
+  /** Only on the main endpoint: the container publishes ports on its host. */
+  hasHostPorts?: true
+  /** The names that the container itself resolves to this endpoint first, in lower case. */
+  ownNames?: string[]
+}
+
 /** A request to connect a container to a network. */
-export interface EndpointSettings {
+export interface EndpointSettings extends OwnAddressing {
   /** The container's name, for messages, inspection and the network's names. */
   containerName: string
   aliases?: string[]
@@ -112,7 +123,7 @@ export interface EndpointSettings {
 }
 
 /** A container's connection to a network, as the Engine API shows it. */
-export interface EndpointInfo {
+export interface EndpointInfo extends OwnAddressing {
   endpointId: string
   networkId: string
   networkName: string

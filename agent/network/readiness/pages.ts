@@ -4,6 +4,7 @@ import { httpAddressOf } from '#model/http/http-network.js'
 import { routeAddress, type HttpRoute } from '#model/http/http-route.js'
 import type { WebRequest } from '#model/monitoring/site.js'
 import { requestFor, taskRequestOf } from '#model/monitoring/site-requests.js'
+import { mainAttachmentOf } from '#model/networks/main-network.js'
 import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
 import { publishedPortsOf } from '#model/networks/port-access.js'
 import type { Task } from '#model/task.js'
@@ -16,6 +17,8 @@ export interface Page {
   /** For messages. */
   title: string
   address: string
+  /** Where connections are led if no program listens at `address`. */
+  mainAddress?: string
   port: number
   request: WebRequest
   /** The paths to which redirects are followed begin with this. Absent if the task's paths are not the visitors'. */
@@ -43,19 +46,23 @@ export function listPages(task: Task, routes: readonly HttpRoute[]): Page[] {
     if (`${proxyProtocolLabelPrefix}${publishedPort}` in task.serviceAnnotations.labels) return []
     return [{ name: `:${port}`, title: `port ${port}`, address, port, request, within: '/' }]
   })
-  return [...new Map([...ofRoutes, ...ofPorts].map((page) => [page.name, page])).values()].slice(0, pagesMax)
+  const pages = [...new Map([...ofRoutes, ...ofPorts].map((page) => [page.name, page])).values()].slice(0, pagesMax)
+  const [mainAddress] = mainAttachmentOf(task)?.addresses[0]?.split('/') ?? []
+  return mainAddress === undefined ? pages : pages.map((page) => ({ ...page, mainAddress }))
 }
 
 /** The status of the task's answer. Undefined if it gives none. Rejects if aborted. */
 export async function askPage(
   clock: Clock,
   netns: string,
-  { address, port, request, within }: Page,
+  { address, mainAddress, port, request, within }: Page,
   signal: AbortSignal,
 ): Promise<number | undefined> {
   const mayFollow = (path: string): boolean => within !== undefined && path.startsWith(within)
+  const askAt = (one: string) => askPort({ clock, signal }, () => connectIn(netns, one, port), request, mayFollow)
   try {
-    return (await askPort({ clock, signal }, () => connectIn(netns, address, port), request, mayFollow)).status
+    const reply = await askAt(address)
+    return (reply.result === 'refused' && mainAddress !== undefined ? await askAt(mainAddress) : reply).status
   } catch (thrown) {
     // The container has just ended, and its namespace with it.
     if (['ENOENT', 'EINVAL'].includes(errnoOf(thrown) ?? '')) return undefined

@@ -3,6 +3,7 @@ import { errnoOf } from '#base/errors.js'
 import { acceptsConnection, readListeners, type TcpSocket } from '#engine/kernel/tcp-sockets.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { sessionPorts } from '#model/networks/known-ports.js'
+import { mainAddressOf } from '#model/networks/main-network.js'
 import { isOnLoopback, portsOfSockets } from './closed-port-cause.js'
 
 export interface Survey {
@@ -46,7 +47,10 @@ export class PortSurvey {
   }
 }
 
-/** Whether a connection to the port succeeds from inside the container. */
+/**
+ * Whether a connection to the port succeeds from inside the container. One from outside that finds no program at `address`
+ * is led to the main address, so that is tried too.
+ */
 export async function connects(
   clock: Clock,
   container: ContainerInspectResponse,
@@ -54,7 +58,9 @@ export async function connects(
   port: number,
 ): Promise<boolean> {
   try {
-    return await acceptsConnection(clock, container.NetworkSettings?.SandboxKey ?? '', address, port)
+    const [netns, main = address] = [container.NetworkSettings?.SandboxKey ?? '', mainAddressOf(container)]
+    if (await acceptsConnection(clock, netns, address, port)) return true
+    return main !== address && (await acceptsConnection(clock, netns, main, port))
   } catch (thrown) {
     // The container has just ended, and its namespace with it.
     if (['ENOENT', 'EINVAL'].includes(errnoOf(thrown) ?? '')) return false

@@ -2,7 +2,7 @@ import { EncodedList, encodeItems, type EncodedItems } from '#base/json-parts.js
 import { clusterScope } from './cluster-scope.js'
 import { ClusterTables, type ClusterNetwork, type TableRow } from './cluster-tables.js'
 import { localScope, type NameScope } from '#engine/network/dns/names.js'
-import type { OverlayNames } from '#engine/network/dns/overlay-names.js'
+import type { OverlayNames, OwnNames } from '#engine/network/dns/overlay-names.js'
 
 /** The managers' tables as a record. After an upgrade a newer release reads it, so fields may only be added. */
 interface SavedTables {
@@ -21,11 +21,11 @@ export class ClusterNames implements OverlayNames {
     return this.tables.isComplete
   }
 
-  scopeOf(networkId: string, asker?: string): NameScope | undefined {
+  scopeOf(networkId: string, asker?: string, own?: OwnNames): NameScope | undefined {
     const table = this.tables.networks.get(networkId)
     // Tasks cannot reach each other on the ingress network, so it has no names, as in Docker.
     if (table?.network.spec.ingress) return localScope(table.network.spec.name, [])
-    return table && clusterScope(table, asker)
+    return table && clusterScope(table, asker, own)
   }
 
   watch(onChange: () => void): void {

@@ -1,5 +1,6 @@
 import type { NetworkEndpoint, NetworkService } from '#model/networks/network-table.js'
 import { NameRank, type NamedAddresses, type NameScope, type ServedPort } from '#engine/network/dns/names.js'
+import type { OwnNames } from '#engine/network/dns/overlay-names.js'
 import { preferReachable, type ClusterNetwork } from './cluster-tables.js'
 
 /** The names of a cluster network, for one version of its table. */
@@ -14,6 +15,8 @@ interface ClusterIndex {
   byHostname: Map<string, NetworkEndpoint[]>
   /** The slots that have a host name, whether or not they have a task. */
   slotsByHostname: Map<string, { serviceId: string; addresses: string[] }[]>
+  /** By each prefix of their `replicaNames`. */
+  byReplicaPrefix: Map<string, NetworkService[]>
   byAddress: Map<string, NetworkEndpoint | NetworkService>
 }
 
@@ -21,10 +24,11 @@ const indexes = new WeakMap<ClusterNetwork, ClusterIndex>()
 
 /**
  * The names on a cluster network, in the order in which they count: services and their aliases, `tasks.<service>`, tasks
- * and standalone containers, `<service>.<slot>`, and host names. `asker` is the address of the container that asks.
+ * and standalone containers, `<service>.<slot>`, host names, and Compose's names of containers. `asker` is the address of
+ * the container that asks.
  */
-export function clusterScope(table: ClusterNetwork, asker = ''): NameScope {
-  return new ClusterScope(table, asker)
+export function clusterScope(table: ClusterNetwork, asker = '', own?: OwnNames): NameScope {
+  return new ClusterScope(table, asker, own)
 }
 
 class ClusterScope implements NameScope {
@@ -34,18 +38,21 @@ class ClusterScope implements NameScope {
   constructor(
     private readonly table: ClusterNetwork,
     private readonly asker: string,
+    private readonly own: OwnNames | undefined,
   ) {
     this.networkName = table.network.spec.name
     this.index = indexOf(table)
   }
 
   lookup(name: string): NamedAddresses | undefined {
+    const own = this.own && this.findOwn(name, this.own)
+    if (own) return own
     const addresses =
       this.findService(name) ??
       this.findAllTasks(name) ??
       this.index.tasks.get(name)?.flatMap(addressesOf) ??
       this.findSlot(name)
-    return addresses ? { addresses, shuffle: true } : this.findHostname(name)
+    return addresses ? { addresses, shuffle: true } : (this.findHostname(name) ?? this.findReplica(name))
   }
 
   /** Most programs read the first name. The task's name stays for those that look for its service and slot. */
@@ -86,17 +93,56 @@ class ClusterScope implements NameScope {
     return (stack === undefined ? undefined : inStacks.get(`${stack} ${name}`)) ?? services.get(name)
   }
 
+  /**
+   * As under Compose, a task's own name gives all replicas. The task comes first, so that it can listen there and check
+   * itself. The task that it replaces is left out, because a health check would pass by that one.
+   */
+  private findOwn(name: string, { taskName, names, addresses }: OwnNames): NamedAddresses | undefined {
+    const othersAmong = (tasks: readonly NetworkEndpoint[]): string[] => {
+      const others = tasks.filter((task) => !task.stopping && replicaOf(task) !== replicaOf({ taskName }))
+      return preferReachable(others, this.table.lost).flatMap(addressesOf)
+    }
+    const services = this.servicesNamed(name)
+    if (!services) {
+      if (!names.includes(name)) return undefined
+      const others = othersAmong(this.index.byHostname.get(name) ?? [])
+      return { addresses: [...addresses, ...others], shuffle: false, rank: NameRank.hostname }
+    }
+    const service = services.find((one) => replicaOf({ taskName }) === `${one.name}.${slotOf({ taskName })}`)
+    if (!service || service.names?.isInCluster || !names.includes(service.name.toLowerCase())) return undefined
+    const namesakes = services.filter((one) => one !== service).flatMap((one) => this.serviceAddresses(one))
+    return { addresses: [...addresses, ...othersAmong(this.tasksOf(service)), ...namesakes], shuffle: false }
+  }
+
+  /** `shop-db-1`. A service's only replica is the first, whatever its slot or node. */
+  private findReplica(name: string): NamedAddresses | undefined {
+    const [, prefix = '', slot = ''] = /^(.+)-(\d+)$/.exec(name) ?? []
+    const [service] = this.index.byReplicaPrefix.get(prefix) ?? []
+    if (!service) return undefined
+    const { own } = this
+    const isOwnSlot = own !== undefined && replicaOf(own) === `${service.name}.${slot}`
+    const addresses =
+      service.replicaNames?.isSingle && slot === '1'
+        ? this.lookup(service.name.toLowerCase())?.addresses
+        : isOwnSlot
+          ? [...own.addresses]
+          : this.ownAddresses(service, (its) => its === slot)
+    return addresses?.length ? { addresses, shuffle: false, rank: NameRank.hostname } : undefined
+  }
+
   private findService(name: string): string[] | undefined {
     const services = this.servicesNamed(name)
     // Other members use this name as the member's own. An alias that several services share is one for clients.
     if (services?.length === 1 && services[0]?.names?.isMember) return this.ownAddresses(services[0], () => true)
-    return services?.flatMap((service) => {
-      const { virtualIp, virtualIpv6, names } = service
-      if (virtualIp === '' && virtualIpv6 === '')
-        return names?.listsStarting ? this.listedAddresses(service) : this.backendsOf(service).flatMap(addressesOf)
-      if (names?.isMember && this.backendsOf(service).length === 0) return []
-      return [virtualIp, virtualIpv6].filter((one) => one !== '')
-    })
+    return services?.flatMap((service) => this.serviceAddresses(service))
+  }
+
+  private serviceAddresses(service: NetworkService): string[] {
+    const { virtualIp, virtualIpv6, names } = service
+    if (virtualIp === '' && virtualIpv6 === '')
+      return names?.listsStarting ? this.listedAddresses(service) : this.backendsOf(service).flatMap(addressesOf)
+    if (names?.isMember && this.backendsOf(service).length === 0) return []
+    return [virtualIp, virtualIpv6].filter((one) => one !== '')
   }
 
   private findAllTasks(name: string): string[] | undefined {
@@ -165,8 +211,13 @@ class ClusterScope implements NameScope {
 const addressesOf = ({ addresses }: { addresses: string[] }): string[] => addresses
 
 /** A task's name is `<service>.<slot>.<id>`, with its node's id as the slot of a global service. */
-function slotOf({ taskName }: NetworkEndpoint): string {
+function slotOf({ taskName }: { taskName: string }): string {
   return taskName.split('.').at(-2) ?? ''
+}
+
+/** `<service>.<slot>`, which a task shares with the one that replaces it. */
+function replicaOf({ taskName }: { taskName: string }): string {
+  return taskName.slice(0, taskName.lastIndexOf('.'))
 }
 
 function indexOf(table: ClusterNetwork): ClusterIndex {
@@ -179,12 +230,14 @@ function indexOf(table: ClusterNetwork): ClusterIndex {
     tasks: new Map(),
     byHostname: new Map(),
     slotsByHostname: new Map(),
+    byReplicaPrefix: new Map(),
     byAddress: new Map(),
   }
   for (const service of table.services.values()) {
     for (const name of new Set([service.name, ...service.aliases].map((one) => one.toLowerCase())))
       append(index.services, name, service)
     if (service.nameInStack !== undefined) append(index.inStacks, `${service.stack} ${service.nameInStack}`, service)
+    for (const prefix of service.replicaNames?.prefixes ?? []) append(index.byReplicaPrefix, prefix, service)
     for (const address of [service.virtualIp, service.virtualIpv6])
       if (address !== '') index.byAddress.set(address, service)
     for (const { hostname, addresses } of service.names?.slots ?? [])

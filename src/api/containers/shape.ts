@@ -190,7 +190,7 @@ const hostConfig: Check<HostConfig> = shape<HostConfig>({
   ReadonlyPaths: strings,
 })
 
-export const endpointSettings: Check<EndpointSettings> = shape<EndpointSettings>({
+export const endpointSettings: Check<EndpointSettings> = shape<Omit<EndpointSettings, 'Skep'>>({
   IPAMConfig: shape<NonNullable<EndpointSettings['IPAMConfig']>>({
     IPv4Address: addressOrEmpty,
     IPv6Address: addressOrEmpty,

@@ -89,7 +89,12 @@ export interface EndpointSettings {
   GlobalIPv6Address?: string
   GlobalIPv6PrefixLen?: number
   DNSNames?: string[] | null
+  /** Only in answers, for a task of `skep deploy`. */
+  Skep?: { Role?: EndpointRole; OwnNames?: string[] }
 }
+
+/** Connections arrive at an `entry`, and are led to the address on the `main` network. */
+export type EndpointRole = 'main' | 'entry'
 
 export interface EndpointIPAMConfig {
   IPv4Address?: string

@@ -79,6 +79,16 @@ export interface NetworkService {
   stack?: string
   /** A container name that another holder has on this network. Within the stack it still means this service. */
   nameInStack?: string
+  /** Only for a service of `skep deploy`. */
+  replicaNames?: ReplicaNames
+}
+
+/** The names that Compose gives to a service's containers: a prefix such as `shop-db`, a hyphen, and the slot. */
+export interface ReplicaNames {
+  /** In lower case. */
+  prefixes: string[]
+  /** It does not have several numbered replicas, so the name of the first stands for the service. */
+  isSingle: boolean
 }
 
 export interface ServiceNames {

@@ -21469,6 +21469,9 @@ export namespace skep {
             /** SharedNamespaces ipc. */
             ipc: string;
 
+            /** SharedNamespaces awaitsHealth. */
+            awaitsHealth: boolean;
+
             /**
              * Creates a new SharedNamespaces instance using the specified properties.
              * @param [properties] Properties to set
@@ -21509,6 +21512,9 @@ export namespace skep {
 
                 /** SharedNamespaces ipc */
                 ipc?: (string|null);
+
+                /** SharedNamespaces awaitsHealth */
+                awaitsHealth?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -34125,6 +34131,9 @@ export namespace skep {
             /** NetworkService whole. */
             whole?: (skep.v1.WholePorts.$Properties|null);
 
+            /** NetworkService replicaNames. */
+            replicaNames?: (skep.v1.ReplicaNames.$Properties|null);
+
             /**
              * Creates a new NetworkService instance using the specified properties.
              * @param [properties] Properties to set
@@ -34208,12 +34217,86 @@ export namespace skep {
                 /** NetworkService whole */
                 whole?: (skep.v1.WholePorts.$Properties|null);
 
+                /** NetworkService replicaNames */
+                replicaNames?: (skep.v1.ReplicaNames.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a NetworkService. */
             type $Shape = skep.v1.NetworkService.$Properties;
+        }
+
+        /**
+         * Properties of a ReplicaNames.
+         * @deprecated Use skep.v1.ReplicaNames.$Properties instead.
+         */
+        interface IReplicaNames extends skep.v1.ReplicaNames.$Properties {
+        }
+
+        /** Represents a ReplicaNames. */
+        class ReplicaNames {
+
+            /**
+             * Constructs a new ReplicaNames.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ReplicaNames.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReplicaNames prefixes. */
+            prefixes: string[];
+
+            /** ReplicaNames isSingle. */
+            isSingle: boolean;
+
+            /**
+             * Creates a new ReplicaNames instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReplicaNames instance
+             */
+            static create(properties: skep.v1.ReplicaNames.$Shape): skep.v1.ReplicaNames & skep.v1.ReplicaNames.$Shape;
+            static create(properties?: skep.v1.ReplicaNames.$Properties): skep.v1.ReplicaNames;
+
+            /**
+             * Encodes the specified ReplicaNames message. Does not implicitly {@link skep.v1.ReplicaNames.verify|verify} messages.
+             * @param message ReplicaNames message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ReplicaNames.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReplicaNames message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ReplicaNames & skep.v1.ReplicaNames.$Shape} ReplicaNames
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReplicaNames & skep.v1.ReplicaNames.$Shape;
+        }
+
+        namespace ReplicaNames {
+
+            /** Properties of a ReplicaNames. */
+            interface $Properties {
+
+                /** ReplicaNames prefixes */
+                prefixes?: (string[]|null);
+
+                /** ReplicaNames isSingle */
+                isSingle?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReplicaNames. */
+            type $Shape = skep.v1.ReplicaNames.$Properties;
         }
 
         /**

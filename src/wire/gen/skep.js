@@ -33204,6 +33204,7 @@ export const skep = $root.skep = (() => {
             SharedNamespaces.prototype.network = "";
             SharedNamespaces.prototype.pid = "";
             SharedNamespaces.prototype.ipc = "";
+            SharedNamespaces.prototype.awaitsHealth = false;
 
             SharedNamespaces.create = function(properties) {
                 return new SharedNamespaces(properties);
@@ -33222,6 +33223,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(18).string(message.pid);
                 if (message.ipc != null && message.ipc !== "")
                     writer.uint32(26).string(message.ipc);
+                if (message.awaitsHealth != null && message.awaitsHealth !== false)
+                    writer.uint32(32).bool(message.awaitsHealth);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -33280,6 +33283,15 @@ export const skep = $root.skep = (() => {
                                 message.ipc = value;
                             else
                                 delete message.ipc;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.awaitsHealth = value;
+                            else
+                                delete message.awaitsHealth;
                             continue;
                         }
                     }
@@ -52872,6 +52884,7 @@ export const skep = $root.skep = (() => {
             NetworkService.prototype.nameInStack = null;
             NetworkService.prototype.holdsClients = null;
             NetworkService.prototype.whole = null;
+            NetworkService.prototype.replicaNames = null;
 
             let $oneOfFields;
 
@@ -52946,6 +52959,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(184).bool(message.holdsClients);
                 if (message.whole != null)
                     $root.skep.v1.WholePorts.encode(message.whole, writer.uint32(242).fork(), _depth + 1).ldelim();
+                if (message.replicaNames != null)
+                    $root.skep.v1.ReplicaNames.encode(message.replicaNames, writer.uint32(642).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -53118,6 +53133,12 @@ export const skep = $root.skep = (() => {
                             message.whole = $root.skep.v1.WholePorts.decode(reader, reader.size(), $undefined, _depth + 1, message.whole);
                             continue;
                         }
+                    case 80: {
+                            if (wireType !== 2)
+                                break;
+                            message.replicaNames = $root.skep.v1.ReplicaNames.decode(reader, reader.size(), $undefined, _depth + 1, message.replicaNames);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -53136,6 +53157,105 @@ export const skep = $root.skep = (() => {
             };
 
             return NetworkService;
+        })();
+
+        v1.ReplicaNames = (function() {
+
+            const ReplicaNames = function (properties) {
+                this.prefixes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ReplicaNames.prototype.prefixes = $util.emptyArray;
+            ReplicaNames.prototype.isSingle = false;
+
+            ReplicaNames.create = function(properties) {
+                return new ReplicaNames(properties);
+            };
+
+            ReplicaNames.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.prefixes != null && message.prefixes.length)
+                    for (let i = 0; i < message.prefixes.length; ++i)
+                        writer.uint32(10).string(message.prefixes[i]);
+                if (message.isSingle != null && message.isSingle !== false)
+                    writer.uint32(16).bool(message.isSingle);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ReplicaNames.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ReplicaNames();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.prefixes && message.prefixes.length))
+                                message.prefixes = [];
+                            message.prefixes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isSingle = value;
+                            else
+                                delete message.isSingle;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ReplicaNames;
         })();
 
         v1.ServiceNames = (function() {

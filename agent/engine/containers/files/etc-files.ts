@@ -3,6 +3,7 @@ import { chownSync, existsSync, writeFileSync } from 'node:fs'
 import { rootOwner, type FileOwner } from '#model/containers/id-mapping.js'
 import { httpNetworkName } from '#model/http/http-network.js'
 import { formatHostsFile, hostNames } from '../../network/dns/hosts-file.js'
+import { gatewayNetworkName } from '../../network/predefined.js'
 import type { EndpointInfo } from '../../network/types.js'
 import type { BundleMount } from '../../runtime/bundle/mounts.js'
 import type { Container } from '../container.js'
@@ -95,12 +96,19 @@ function hostsText(context: EngineContext, container: Container, endpoints: read
       formatHostsFile({ addresses: [], names: [], withoutLoopback: true, ...shared })
     )
   }
-  // Only the HTTP proxies reach a task on their network.
-  const addresses = endpoints
-    .filter(({ networkName }) => networkName !== httpNetworkName)
-    .flatMap(({ ipv4Address, ipv6Address }) => [ipv4Address, ipv6Address].filter((address) => address !== ''))
+  const addresses = listNamedEndpoints(endpoints).flatMap(({ ipv4Address, ipv6Address }) =>
+    [ipv4Address, ipv6Address].filter((address) => address !== ''),
+  )
   const names = hostNames(config.Hostname ?? '', config.Domainname ?? '')
   return [formatHostsFile({ addresses, names, ...shared }), ...links].join('')
+}
+
+/** The endpoints of a container's host name. Programs listen on the first address, or expect only one. */
+function listNamedEndpoints(endpoints: readonly EndpointInfo[]): EndpointInfo[] {
+  const main = endpoints.find(({ role }) => role === 'main')
+  // Only the HTTP proxies reach a task on their network.
+  if (!main) return endpoints.filter(({ networkName }) => networkName !== httpNetworkName)
+  return [main, ...endpoints.filter(({ role, networkName }) => !role && networkName !== gatewayNetworkName)]
 }
 
 /** The container's addresses or name changed: updates /etc/hosts of containers that are linked to it. */

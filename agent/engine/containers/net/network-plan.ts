@@ -5,7 +5,14 @@ import { notOfHost, sharedNamespace } from '../../network/endpoint-plan.js'
 import { predefinedNames } from '../../network/predefined.js'
 import { isAddress } from '#model/networks/address-text.js'
 import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
-import type { EndpointSettings, ExposedPort, PortBinding, Protocol, SandboxMode } from '../../network/types.js'
+import type {
+  EndpointSettings,
+  ExposedPort,
+  OwnAddressing,
+  PortBinding,
+  Protocol,
+  SandboxMode,
+} from '../../network/types.js'
 import type { ContainerRecord, NetworksOfContainer } from '../container-record.js'
 import { parseLink } from './links.js'
 
@@ -142,6 +149,7 @@ export function endpointSettings(
       links: Object.fromEntries(asked.Links.map(parseLink).map(({ name, alias }) => [alias, name])),
     }),
     ...linksAndPorts(record, network, asked),
+    ...ownAddressing(record, asked, given),
     ...(ipam?.IPv4Address && { ipv4Address: ipam.IPv4Address }),
     ...(ipam?.IPv6Address && { ipv6Address: ipam.IPv6Address }),
     ...(isIpv6Disabled(record, network) && { ipv6Disabled: true }),
@@ -149,6 +157,18 @@ export function endpointSettings(
     ...(asked.MacAddress && { macAddress: asked.MacAddress }),
     ...(asked.GwPriority && { gatewayPriority: asked.GwPriority }),
     ...(asked.DriverOpts && { driverOptions: asked.DriverOpts }),
+  }
+}
+
+function ownAddressing(
+  { hostConfig }: ContainerRecord,
+  { Skep: { Role: role, OwnNames: names } = {} }: ApiEndpointSettings,
+  hostnames: readonly string[],
+): OwnAddressing {
+  return {
+    ...(role && { role }),
+    ...(role === 'main' && Object.keys(hostConfig.PortBindings ?? {}).length > 0 && { hasHostPorts: true }),
+    ...(names && { ownNames: [...names, ...hostnames].map((name) => name.toLowerCase()) }),
   }
 }
 

@@ -144,11 +144,15 @@ function networkSettings(context: EngineContext, container: Container): NetworkS
 /** Default values of an endpoint, because clients expect the fields. */
 const nothingAsked: EndpointSettings = { IPAMConfig: null, Links: null, Aliases: null, DriverOpts: null, GwPriority: 0 }
 
-/** By network name. For a stopped container, the networks that it will be connected to. */
+/**
+ * By network name. For a stopped container, the networks that it will be connected to. Entries are left out: a proxy such
+ * as Traefik picks any listed network, and no container reaches a task there.
+ */
 export function networksOf(container: Container): Record<string, EndpointSettings> {
   const { record } = container
   const endpoints = container.isUp ? record.endpoints : []
-  const entries = Object.entries(record.networks).map(([name, asked]): [string, EndpointSettings] => {
+  const listed = Object.entries(record.networks).filter(([, asked]) => asked.Skep?.Role !== 'entry')
+  const entries = listed.map(([name, asked]): [string, EndpointSettings] => {
     const live = endpoints.find((endpoint) => endpoint.networkName === name)
     return [name, { ...nothingAsked, ...asked, ...apiEndpoint(live, record, name) }]
   })

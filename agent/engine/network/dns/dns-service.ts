@@ -26,7 +26,7 @@ import {
 import type { Query } from './message.js'
 import { localScope, withLinks } from './names.js'
 import type { NameScope } from './names.js'
-import type { OverlayNames } from './overlay-names.js'
+import type { OverlayNames, OwnNames } from './overlay-names.js'
 import type { LocalNames } from './saved-names.js'
 import { VacantNames } from './vacant-names.js'
 import { resolve, type Resolved } from './zone.js'
@@ -235,9 +235,9 @@ export class DnsService implements SandboxWatcher, Disposable {
     return isSearch ? { kind: 'absent' } : found
   }
 
-  private overlayScopeOf(networkId: string, asker?: string): NameScope | undefined {
+  private overlayScopeOf(networkId: string, asker?: string, own?: OwnNames): NameScope | undefined {
     const { overlayNames, inherited } = this.deps
-    return overlayNames.scopeOf(networkId, asker) ?? inherited?.overlayNames?.scopeOf(networkId, asker)
+    return overlayNames.scopeOf(networkId, asker, own) ?? inherited?.overlayNames?.scopeOf(networkId, asker, own)
   }
 
   /** Whether the names of one of its networks are still unknown, because the previous daemon left none. */
@@ -287,12 +287,15 @@ export class DnsService implements SandboxWatcher, Disposable {
   }
 
   private scopesOf({ endpoints }: Client): NameScope[] {
-    return byPriority(endpoints).flatMap(({ networkId, networkName, links = {}, ipv4Address, ipv6Address }) => {
+    return byPriority(endpoints).flatMap((endpoint) => {
+      const { networkId, networkName, links = {}, ipv4Address, ipv6Address } = endpoint
       const network = this.deps.network(networkId)
       if (network && hasLocalNames(network))
         return [withLinks(localScope(networkName, this.deps.endpointsOf(networkId)), links)]
       const scope =
-        network?.driver === 'overlay' ? this.overlayScopeOf(networkId, ipv4Address || ipv6Address) : undefined
+        network?.driver === 'overlay'
+          ? this.overlayScopeOf(networkId, ipv4Address || ipv6Address, ownNamesOf(endpoint))
+          : undefined
       return scope ? [withLinks(scope, links)] : []
     })
   }
@@ -309,6 +312,11 @@ function hasLocalNames({ name, driver }: StoredNetwork): boolean {
   return driver !== 'overlay' && name !== 'bridge' && name !== gatewayNetworkName
 }
 
+function ownNamesOf({ containerName, ownNames, ipv4Address, ipv6Address }: Endpoint): OwnNames | undefined {
+  const addresses = [ipv4Address, ipv6Address].filter((address) => address !== '')
+  return ownNames && { taskName: containerName, names: ownNames, addresses }
+}
+
 function hasOneLabel({ question }: Query): boolean {
   return !question.name.replace(/\.$/, '').includes('.')
 }
@@ -317,6 +325,7 @@ function hasOneLabel({ question }: Query): boolean {
 function byPriority(endpoints: readonly Endpoint[]): Endpoint[] {
   return [...endpoints].sort(
     (a, b) =>
+      Number(b.role === 'main') - Number(a.role === 'main') ||
       b.gatewayPriority - a.gatewayPriority ||
       a.interfaceName.length - b.interfaceName.length ||
       (a.interfaceName < b.interfaceName ? -1 : 1),
