@@ -7,6 +7,7 @@ import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { exitCodeUnknown } from '#model/hosts/host-shutdown.js'
 import type { PortHolders } from '#model/hosts/port-holder.js'
 import { buildFor, listMountedImages } from '#model/images/pinned-image.js'
+import { isEntry, mainAttachmentOf } from '#model/networks/main-network.js'
 import type { PortConfig } from '#model/service.js'
 import type { ListeningPorts, Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
@@ -20,6 +21,7 @@ import { runHooks, type TaskExecs } from './hooks.js'
 import { requireUnkeptPorts } from './host-ports.js'
 import { findImageVolumes } from './image-volumes.js'
 import { LocalData, type LocalDataDeps } from './local-data.js'
+import type { NodeOwners } from './namespaces/node-owners.js'
 import { attach, type ClusterNetworks } from './network-attachment.js'
 import { reportedHostname } from './replica-hostname.js'
 import { taskFiles, type FileKeeper, type FileSource } from './task-files.js'
@@ -100,6 +102,7 @@ export class ContainerController implements Controller {
   constructor(
     private task: Task,
     private readonly deps: ContainerDeps,
+    private readonly namespaces?: NodeOwners,
   ) {
     this.data = new LocalData(deps)
     this.name = containerName(task)
@@ -255,8 +258,10 @@ export class ContainerController implements Controller {
   async shutdown(signal: AbortSignal): Promise<void> {
     signal.throwIfAborted()
     await this.drain(signal)
+    const ref = this.id ?? this.name
+    using _leaving = await this.namespaces?.stopJoiners(ref, signal)
     await this.preStop(signal)
-    await this.stop(this.id ?? this.name)
+    await this.stop(ref)
   }
 
   async remove(): Promise<void> {
@@ -311,6 +316,13 @@ export class ContainerController implements Controller {
       if (endpoint?.IPAMConfig && lost.includes(endpoint.NetworkID ?? ''))
         await this.deps.engine.disconnectNetwork(container.Id ?? this.name, name)
     }
+    // The container does not list its entries, so it may have left them already.
+    for (const { network } of mainAttachmentOf(this.task) ? this.task.networks.filter(isEntry) : [])
+      if (lost.includes(network.id))
+        await ignoreErrors(
+          ['forbidden', 'notFound'],
+          this.deps.engine.disconnectNetwork(container.Id ?? this.name, network.id),
+        )
   }
 
   /** Writes the task's secrets and configs. Returns their paths on the host and in the container. */

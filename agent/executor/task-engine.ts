@@ -10,6 +10,7 @@ import type { EventMessage } from '#model/engine-api/system.js'
 import type { ListeningPorts, Task } from '#model/task.js'
 import type { Subscription } from '#base/watch-queue.js'
 import type { ExitNotice } from '#engine/containers/container.js'
+import type { NamespaceOwners } from '#engine/containers/life/join-namespaces.js'
 import type { ListFilters } from '#engine/containers/types.js'
 
 /** The engine's methods for tasks. */
@@ -25,6 +26,8 @@ export interface TaskEngine {
   inspect(ref: string, options: { size: boolean }): Promise<ContainerInspectResponse>
   /** Until the result is disposed, requests that need the container to run wait for its start. */
   announceStart(ref: string): Disposable
+  /** Sets whose namespaces a stopped container joins at its next start. */
+  joinNamespaces(ref: string, owners: NamespaceOwners): Promise<void>
   /** Throws `notModified` if it runs. */
   start(ref: string): Promise<void>
   /** Ends a container for good: stops it if it runs, and refuses further starts with `reason`. */

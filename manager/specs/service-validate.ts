@@ -20,6 +20,7 @@ import { validateAnnotations, validateChoice, validateWhole } from './annotation
 import { forEach, once, type Check, type FormCheck } from './check.js'
 import { containerChecks } from './container-validate.js'
 import { validateResources } from './resources-validate.js'
+import { checkSharedNamespaces } from './shared-namespaces.js'
 import { portName, portsClash } from '#model/networks/port-access.js'
 
 /** The most tasks that one service may have. */
@@ -42,6 +43,7 @@ export const serviceChecks: readonly FormCheck[] = [
   ),
   once(({ task }) => task.placement && validateWhole('max replicas per node', task.placement.maxReplicas, 0)),
   ...containerChecks,
+  checkSharedNamespaces,
   once(({ mode }) => validateMode(mode)),
   once(validateForMode),
   once(({ update }) => update && validateUpdate('update', update)),

@@ -47,6 +47,7 @@ import { announceStart, waitForStart } from './life/pending-start.js'
 import { openPrograms } from './life/installed-programs.js'
 import { recover } from './life/recover.js'
 import { removeContainer } from './life/remove.js'
+import { joinNamespaces, type NamespaceOwners } from './life/join-namespaces.js'
 import { retireContainer, reviveContainer } from './life/retire.js'
 import { cgroupPath } from './life/set-up.js'
 import { startContainer } from './life/start.js'
@@ -311,6 +312,11 @@ export class Engine implements AsyncDisposable {
 
   async start(ref: string): Promise<void> {
     await this.measureAction('start', () => startContainer(this.context, this.find(ref)))
+  }
+
+  /** See `joinNamespaces`. */
+  async joinNamespaces(ref: string, owners: NamespaceOwners): Promise<void> {
+    await joinNamespaces(this.context, this.find(ref), owners)
   }
 
   /** See `announceStart`. */

@@ -80,9 +80,6 @@ function securityMode(option: string): Rule<string> {
   return (mode) => (mode === 'default' ? [] : [allow('SecurityOpt', option)])
 }
 
-/** The name is one in the service's own stack. */
-const namespaceOwner: Rule<string> = open
-
 /** What a deployer needs for each field of a service's container. */
 export const containerRule = fields<ContainerSpec>(
   {
@@ -142,7 +139,7 @@ export const containerRule = fields<ContainerSpec>(
 
     pidMode: only('PidMode'),
     ipcMode: only('IpcMode', ['none', 'private', 'shareable']),
-    sharedNamespaces: fields({ network: namespaceOwner, pid: namespaceOwner, ipc: namespaceOwner }),
+    sharedNamespaces: fields({ network: checkedAbove, pid: checkedAbove, ipc: checkedAbove, awaitsHealth: open }),
     utsMode: only('UTSMode'),
     usernsMode: only('UsernsMode', ['auto']),
     cgroupnsMode: only('CgroupnsMode', ['private']),

@@ -1,4 +1,5 @@
 import { own } from '#base/own.js'
+import { sharedNetworkLabel } from '#model/containers/shared-namespaces.js'
 import { httpLabel, httpRoutesOf } from '#model/http/http-route.js'
 import type { Carrier } from '#model/settings/setting.js'
 import { findSetting } from '#model/settings/settings.js'
@@ -66,7 +67,7 @@ export function labelsOn(carrier?: Carrier): Rule<Record<string, string>> {
       if (label === projectLabel && carrier === 'volume' && text === context.stack) return []
       // They only lead later deployments to mounts, which have their own rules.
       if (label === projectPathsLabel || label === replacedPathLabel) return []
-      if (!reserved.test(label) || label === buildInputsLabel) return []
+      if (!reserved.test(label) || label === buildInputsLabel || label === sharedNetworkLabel) return []
       const setting = findSetting(label)
       if (setting && setting.on !== carrier) return `the label ${setting.label} belongs on a ${setting.on}`
       const rule = setting && own(settingRules, setting.label)

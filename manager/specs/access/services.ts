@@ -9,6 +9,7 @@ import type { Task } from '#model/task.js'
 import { coversStack } from '#model/access/user.js'
 import { isShippedBy } from '#model/images/shipped-image.js'
 import { changesBackups, withoutSchedules } from './backups.js'
+import { joinedTaskNeeds } from './joined-tasks.js'
 import { imageAccess, isGranted, ownerOfTask, seesNetwork } from './owners.js'
 import { hasStackPrefix } from './references.js'
 import { checkNeeds, contextOfWrite, deployerRights } from './refusal.js'
@@ -34,7 +35,7 @@ export function checkServiceAccess(
   const checked = present ? { ...spec, labels } : spec
   const imageOwners = listImageOwners(tx, actor, context.stack)
   const needs = serviceRule(withOpenPorts(checked, present?.spec), { ...context, imageOwners })
-  checkNeeds(context, 'service', [...ofName, ...needs])
+  checkNeeds(context, 'service', [...ofName, ...needs, ...joinedTaskNeeds(spec.task, { ...context, imageOwners })])
 }
 
 /** A sealed copy runs the builds and shipped files of its ancestors, if the deployer may deploy or fork those. */
@@ -83,7 +84,10 @@ export function checkMayEnter(tx: ReadTx, actor: Actor, task: Task): void {
   if (stack === undefined || !coversStack(rights, stack))
     throw new StatusError('forbidden', `the task does not belong to a stack that ${describeActor(actor)} may deploy`)
   const context = { tx, stack, name: task.serviceAnnotations.name, imageOwners: listImageOwners(tx, actor, stack) }
-  checkNeeds(context, 'service', taskRule(withoutSchedules(task.spec), context))
+  checkNeeds(context, 'service', [
+    ...taskRule(withoutSchedules(task.spec), context),
+    ...joinedTaskNeeds(task.spec, context),
+  ])
 }
 
 /**

@@ -1,3 +1,4 @@
+import { sharedNetworkLabel } from '#model/containers/shared-namespaces.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import { cleanPath, dataOf, isSystemPath } from '#model/data/task-data.js'
 import { httpRoutesOf } from '#model/http/http-route.js'
@@ -42,6 +43,8 @@ export function roleOf(tx: ReadTx, id: ServiceId, spec: ServiceSpec, facts: Fact
   if (writesData(id, spec, facts.image?.volumes ?? [])) return 'data'
   if (clusterOf(spec) || stopOnDisconnectMs(task) !== undefined || trafficCheckOf({ spec: task })?.selectsPrimary)
     return 'single'
+  // Two tasks in one network would want the same port, and a new owner would get requests before its joiners are there.
+  if (sharedNetworkLabel in labels || task.container?.sharedNamespaces?.network) return 'single'
   const networks = [...task.networks, ...spec.networks]
   const isOnHost = networks.some(({ target }) => (tx.get('network', target)?.spec.name ?? target) === 'host')
   // A second task would fail to bind the port, or move the service away from the address that its clients know.

@@ -1,4 +1,4 @@
-import { text } from '../schema/kinds.js'
+import { flag, text } from '../schema/kinds.js'
 import { field, message } from '../schema/message.js'
 import type { ServiceSpec } from '../service.js'
 import type { SpecFeature } from '../settings/setting.js'
@@ -13,7 +13,12 @@ export const sharedNamespaces = message('SharedNamespaces', {
   network: field(1, 'Network', text),
   pid: field(2, 'Pid', text),
   ipc: field(3, 'Ipc', text),
+  /** The container starts only once theirs are healthy, so that it sends nothing before a VPN is up. */
+  awaitsHealth: field(4, 'AwaitsHealth', flag),
 })
+
+/** On a service whose network others join. Its tasks wait for no port, because the others may be the ones to open it. */
+export const sharedNetworkLabel = 'skep.shared-network'
 
 export const namespaceKinds = ['network', 'pid', 'ipc'] as const
 export type NamespaceKind = (typeof namespaceKinds)[number]

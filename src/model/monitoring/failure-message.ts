@@ -40,6 +40,8 @@ export function failureMessage(failure: Failure): string {
       return hostShutDown
     case 'cut-off':
       return stoppedOnDisconnect
+    case 'namespace-ended':
+      return 'the task whose namespace it shared has ended'
     case 'stopped':
       return ''
     case 'error':

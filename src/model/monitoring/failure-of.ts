@@ -42,9 +42,9 @@ export const awaitsTurn = ({ status }: Pick<Task, 'status'>): boolean =>
 export const awaitsPredecessor = ({ status }: Pick<Task, 'status'>): boolean =>
   status.state === TaskState.pending && failureOfStatus(status)?.awaits === 'predecessor'
 
-/** Whether the task has ended because its host was shut down, or was cut off from the swarm. */
+/** Whether the task has ended because its host was shut down or cut off, or with the task whose namespace it joined. */
 export function isLostWithHost(failure: Failure | undefined): boolean {
-  return failure?.kind === 'host-shut-down' || failure?.kind === 'cut-off'
+  return failure?.kind === 'host-shut-down' || failure?.kind === 'cut-off' || failure?.kind === 'namespace-ended'
 }
 
 export function failureOfRestart({ error, failure }: Restart): Failure {

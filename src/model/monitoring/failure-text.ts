@@ -27,6 +27,8 @@ export function describeFailure(failure: Failure, who: string, task?: string): s
     case 'host-shut-down':
     case 'cut-off':
       return `${subject} failed. ${asSentence(failureMessage(failure))}`
+    case 'namespace-ended':
+      return `${subject} was stopped, because ${failureMessage(failure)}.`
     case 'stopped':
       return `${subject} was stopped, or lost with its node.`
     case 'error':

@@ -21,6 +21,8 @@ export const failureKinds = [
   'host-shut-down',
   /** Its node has stopped it, because of `--stop-on-disconnect`. */
   'cut-off',
+  /** Its node has stopped it, because the task whose namespace it had joined has ended. */
+  'namespace-ended',
   /** It has ended without an error of its own, as with its node. */
   'stopped',
   /** Any other error. `detail` is its text. If that quotes something private, `output` is the whole text. */

@@ -98,6 +98,7 @@ export class SimEngine {
         if (this.luck.slow > 0) await work()
         return inspected(this.find(ref))
       },
+      joinNamespaces: () => Promise.reject(new Error('no simulated service shares a namespace')),
       announceStart: () => ({ [Symbol.dispose]: () => undefined }),
       start: async (ref) => {
         await work()

@@ -1,4 +1,5 @@
 import type { ExitNotice } from '#engine/containers/container.js'
+import type { NamespaceOwners } from '#engine/containers/life/join-namespaces.js'
 import type { ListFilters } from '#engine/containers/types.js'
 import type { TaskExecs } from '#agent/executor/hooks.js'
 import type { TaskEngine } from '#agent/executor/task-engine.js'
@@ -138,6 +139,7 @@ export class FakeEngine implements TaskEngine {
       Name: `/${name}`,
       State: { ...state },
       Config: config,
+      ...(hostConfig && { HostConfig: hostConfig }),
       NetworkSettings: { Ports: Object.fromEntries(ports) as Record<string, { HostIp: string; HostPort: string }[]> },
     }
   }
@@ -165,6 +167,17 @@ export class FakeEngine implements TaskEngine {
     if (!container.state.Running) return
     this.calls.push(`stop ${container.name} ${options.timeoutSeconds}`)
     this.exit(ref, 143)
+  }
+
+  async joinNamespaces(ref: string, { network, pid, ipc }: NamespaceOwners): Promise<void> {
+    await Promise.resolve()
+    const { body } = this.find(ref)
+    body.HostConfig = {
+      ...body.HostConfig,
+      ...(network && { NetworkMode: `container:${network}` }),
+      ...(pid && { PidMode: `container:${pid}` }),
+      ...(ipc && { IpcMode: `container:${ipc}` }),
+    }
   }
 
   async revive(ref: string): Promise<void> {

@@ -16,7 +16,9 @@ import { Projects, routed, socket, withImage, type File, type Part } from './pro
 const uploads = [volumeMount('uploads')]
 const singles: File = { a: {}, b: {}, c: {}, d: {} }
 const asSwarm = { defaults: false }
-const joins = (network: string): Part => ({ container: { sharedNamespaces: { network, pid: '', ipc: '' } } })
+const joins = (network: string): Part => ({
+  container: { sharedNamespaces: { network, pid: '', ipc: '', awaitsHealth: false } },
+})
 const otherThan = (id: string): string => (id === 'n1' ? 'n2' : 'n1')
 
 describe('a project on several nodes', () => {

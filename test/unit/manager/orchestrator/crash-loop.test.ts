@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { hostShutDown } from '#model/hosts/host-shutdown.js'
+import { errorFields } from '#model/monitoring/failure-message.js'
 import { TaskState } from '#model/task-state.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { taskSpec } from '#test/support/cluster/objects.js'
@@ -44,5 +45,21 @@ describe('restart attempts', () => {
       running.push(manager.running('web').length)
     }
     assert.deepEqual(running, [1, 1, 1, 1, 0])
+  })
+})
+
+describe('a task that has lost the namespace that it joined', () => {
+  it('is replaced whatever its restart policy says, and has not crashed', async () => {
+    await using manager = await TestManager.lead(1)
+    const restart = { condition: 'none', delayNs: 0, maxAttempts: 0, windowNs: 0 } as const
+    await manager.create('web', { task: taskSpec({ restart }) })
+    await manager.pass(1_000, 500)
+    await manager.store.update((tx) => {
+      const lost = { state: TaskState.failed, ...errorFields({ kind: 'namespace-ended' }) }
+      for (const task of manager.running('web')) tx.update('task', { ...task, status: { ...task.status, ...lost } })
+    })
+    await manager.pass(1_000, 500)
+    assert.deepEqual([manager.tasks('web').length, manager.running('web').length], [2, 1])
+    assert.deepEqual(manager.store.view().list('serviceRestarts'), [])
   })
 })
