@@ -18,6 +18,7 @@ import { containerName, containerRequest, containerSpec, TaskLabel } from './con
 import { ContainerStart } from './container-start.js'
 import { type Controller, type Observed, ExitError, TaskError, TemporaryError } from './controller.js'
 import { runHooks, type TaskExecs } from './hooks.js'
+import { withHostBinds } from './host-binds.js'
 import { requireUnkeptPorts } from './host-ports.js'
 import { findImageVolumes } from './image-volumes.js'
 import { LocalData, type LocalDataDeps } from './local-data.js'
@@ -148,7 +149,8 @@ export class ContainerController implements Controller {
     }).finally(() => (this.pullProgress = undefined))
     await this.ensureProofs(signal)
     signal.throwIfAborted()
-    const request = containerRequest(this.task, this.deps.node(), network, files, volumes)
+    const onThisHost = await withHostBinds(this.task, this.deps.hostBinds)
+    const request = containerRequest(onThisHost, this.deps.node(), network, files, volumes)
     await this.data.resolveMounts(this.task, request.HostConfig.Mounts ?? [])
     try {
       const { pinnedImageId: imageId, mountedImageIds } = this

@@ -8,9 +8,12 @@ import type { ContainerData, Task } from '#model/task.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import type { ContainerDataKeeper } from './container-data.js'
 import { TaskError, TemporaryError } from './controller.js'
+import type { HostBinds } from './host-binds.js'
 import type { DefaultVolumes } from './default-volumes.js'
 
 export interface LocalDataDeps {
+  /** Without it, tasks get their binds as their specs have them. */
+  hostBinds?: HostBinds
   /** Why the task would lack the data of a local volume on this node. Undefined if nothing says so. */
   volumeProblem?: (task: Task) => string | undefined
   /** Why the task has to wait for a local volume. Undefined if it may start. */

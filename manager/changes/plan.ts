@@ -57,7 +57,9 @@ export async function planDeployment(
     remarks.notes = [`stack ${stack} gets the defaults, and keeps them: ${stackDefaultsText}`, ...(remarks.notes ?? [])]
   const warningsOf = new Map(applied.map(({ kind, name, warnings }) => [`${kind} ${name}`, warnings]))
   const written = applied.flatMap(({ kind, name }) => (kind === 'service' ? name : []))
-  const ofPaths = await forecastPaths(deps, before, copy, written)
+  const ofPaths = await forecastPaths(deps, before, copy, deployment.request, written)
+  errors.push(...ofPaths.errors)
+  if (ofPaths.notes.length > 0) remarks.notes = [...(remarks.notes ?? []), ...ofPaths.notes]
   const future = new Forecast(before, copy.view(), deps, remarks.rollbackTo !== undefined)
   const forecast = await runSteps(future.changes(), deps.clock, () => deps.store.nextTurn())
   const describeServices = (ignored: readonly string[]): PlannedChange[] => {
@@ -70,7 +72,7 @@ export async function planDeployment(
         warnings: [
           ...(warningsOf.get(`service ${change.name}`) ?? []).filter(isKept),
           ...change.warnings,
-          ...(ofPaths.get(change.name) ?? []),
+          ...(ofPaths.warnings.get(change.name) ?? []),
         ],
       }
       // An automatic rollback must not stop at an older version: it asks the nodes whether the files have changed.

@@ -99,7 +99,10 @@ function isInTrouble(tx: ReadTx, service: Service): boolean {
   if (service.updateStatus?.state === UpdateState.updating) return true
   if ((['failed', 'held', 'canary'] as const).some((activity) => hasActivity(service, activity))) return true
   if (service.runs) return service.runs.recent.at(-1)?.state === 'failed'
-  return !mayEnd(service.spec.task) && tx.tasksByService(service.id).some((task) => isWanted(task) && !isBack(task))
+  const { task: spec, defaults } = service.spec
+  // With the defaults, that is also the policy of a service whose file names none.
+  const isUnasked = defaults !== undefined && defaults.role !== 'job' && spec.restart?.condition === 'on-failure'
+  return (isUnasked || !mayEnd(spec)) && tx.tasksByService(service.id).some((task) => isWanted(task) && !isBack(task))
 }
 
 /** After `--drop-old`, the revision has the present version too, and only the tasks show that there was another. */

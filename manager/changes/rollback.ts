@@ -9,7 +9,7 @@ import { scheduleLabel } from '#model/jobs/job-runs.js'
 import type { NetworkSpec } from '#model/network.js'
 import { mountedIdsOf, pinnedIdsOf } from '#model/images/pinned-image.js'
 import { awaitedNamesOf, isJobMode, type Service, type ServiceSpec } from '#model/service.js'
-import { mayEnd } from '#model/services/restart-policy.js'
+import { mayEnd, mayEndWell } from '#model/services/restart-policy.js'
 import { isAsleep } from '#model/services/sleep.js'
 import { commitOf, type StackEntry, type StoredRevision } from '#model/stacks/stack-record.js'
 import { TaskState } from '#model/task-state.js'
@@ -164,9 +164,14 @@ class RollbackPlanner {
   private wouldRunOnce(spec: ServiceSpec, service: Service | undefined, awaited: ReadonlySet<string>): boolean {
     if (this.hasSchedule(spec)) return false
     if (isJobMode(spec.mode) || awaited.has(spec.name)) return true
-    if (!service || spec.task.restart?.condition !== 'none') return false
+    if (!service || !(spec.defaults ? mayEndWell(spec) : spec.task.restart?.condition === 'none')) return false
     const tasks = this.tx.tasksByService(service.id)
-    return tasks.length > 0 && tasks.every(({ status }) => status.state === TaskState.complete)
+    const isComplete = ({ status }: Task): boolean => status.state === TaskState.complete
+    // A task that was stopped shows that an earlier version kept running.
+    const wasRetried = (task: Task): boolean =>
+      task.status.state === TaskState.failed &&
+      tasks.some((one) => isComplete(one) && one.specVersion === task.specVersion)
+    return tasks.length > 0 && tasks.every((task) => isComplete(task) || wasRetried(task))
   }
 
   private hasSchedule(spec: ServiceSpec): boolean {

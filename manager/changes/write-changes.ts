@@ -26,6 +26,7 @@ import {
 import { changeContent, createFile, relabelFile } from '../control/files.js'
 import { createNetwork } from '../control/networks.js'
 import { recordPresentVolumes } from '../control/present-volumes.js'
+import { listUsedPaths, markNewPaths } from '../data/rules/used-paths.js'
 import { checkBuilds } from '../specs/access/builds.js'
 import { checkFileAccess, checkNotOccupied } from '../specs/access/objects.js'
 import { checkMayDeploy, checkOwns, joinRefusals, Refusal, resolveOwn } from '../specs/access/refusal.js'
@@ -172,9 +173,19 @@ class ChangeWriter {
     if (request.stack !== undefined) keepRuns(tx, request.stack, jobs, this.outcome)
     if (this.refusals.length > 0) throw joinRefusals(this.refusals)
     if (this.outcome.errors.length > 0) return this.outcome
+    this.markNewPaths()
     recordOrigins(tx, request)
     this.outcome.changes.push(...(yield* pruneUnused(tx, request, rightsOf(tx, this.origin.actor))))
     return this.outcome
+  }
+
+  private markNewPaths(): void {
+    const { tx, request } = this
+    const { stack, file: { hostPaths } = {} } = request
+    if (stack === undefined || !hostPaths) return
+    const used = hostPaths.creatable.length > 0 ? listUsedPaths(tx.base, stack) : []
+    for (const service of request.services.flatMap(({ name }) => tx.byName('service', name) ?? []))
+      if (service.spec.defaults) markNewPaths(tx, service, hostPaths.creatable, used)
   }
 
   private removeService(ref: string): void {

@@ -90,6 +90,7 @@ export function newTask(
     endpoint: emptyEndpointOf(service),
     assignedGenericResources: [],
   }
+  if (service.newPaths) task.newPaths = service.newPaths
   if (service.confinement) task.confinement = service.confinement
   if (service.spec.defaults) task.hasDefaults = true
   const hostname = replicaHostname(service, replicaKey(task))

@@ -134,7 +134,11 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
   const confinement = owner
     ? owner.confinement
     : confineIfSealed(tx, admitted.spec, confinementOf(tx, actor, admitted.spec, present))
-  const records = { ...(names.length > 0 && { replaces: { names } }), ...(confinement && { confinement }) }
+  const records = {
+    ...(names.length > 0 && { replaces: { names } }),
+    ...(confinement && { confinement }),
+    ...(!present && owner?.newPaths && { newPaths: owner.newPaths }),
+  }
   if ('service' in change) {
     let next = changed(tx, change, admitted, nowMs)
     if (isRollback) next = skipMigration(tx, change.service, next, alongside)

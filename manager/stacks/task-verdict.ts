@@ -3,7 +3,7 @@ import { Availability, nodeName, NodeState } from '#model/node.js'
 import { UpdateState, type Service } from '#model/service.js'
 import { autoscaleOf, awakeReplicasMin } from '#model/services/autoscale.js'
 import { defaultMonitorMs, monitorMsOf, steadyAfterMs, trialMsOf } from '#model/services/lasting.js'
-import { mayEnd } from '#model/services/restart-policy.js'
+import { mayEndWell } from '#model/services/restart-policy.js'
 import { isLate, isStartingSlowly } from '#model/services/slow-start.js'
 import * as limits from '#model/services/start-limits.js'
 import { TaskState, isFailure } from '#model/task-state.js'
@@ -49,7 +49,7 @@ const refillMaxMs = 1_000
 export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict {
   const job = isJob(service)
   // A program that has ended well counts unless it was meant to go on.
-  const isEndGood = job || mayEnd(service.spec.task)
+  const isEndGood = job || mayEndWell(service.spec)
   const hasFailed = ({ status: { state } }: Task): boolean =>
     isFailure(state) || (!isEndGood && state === TaskState.complete)
   const monitorMs = watchedMsOf(service)

@@ -16,6 +16,7 @@ type CopiedTask = Lists<
   | 'rejection'
   | 'attempts'
   | 'confinement'
+  | 'newPaths'
   | 'stopsForRestore'
   | 'isGivenUp'
   | 'listenedBefore'
@@ -64,6 +65,7 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
   if (task.rejection) stored.rejection = task.rejection
   if (task.attempts !== undefined) stored.attempts = task.attempts
   if (task.confinement) stored.confinement = task.confinement
+  if (task.newPaths) stored.newPaths = task.newPaths
   if (task.stopsForRestore) stored.stopsForRestore = true
   if (task.isGivenUp) stored.isGivenUp = true
   if (task.listenedBefore) stored.listenedBefore = task.listenedBefore

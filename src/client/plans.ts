@@ -39,9 +39,10 @@ export interface Changes {
   Defaults?: boolean
   /**
    * Says that these changes are a whole Compose file, so that a stack with the defaults loses what they lack, except data.
-   * It names the services whose profiles are not active, which stay, and those that have `expose`.
+   * It names the services whose profiles are not active, which stay, and those that have `expose`. `CreatablePaths` are the
+   * sources of binds that a node may create, if the stack has never had them.
    */
-  File?: { InactiveServices?: string[]; ExposedServices?: string[] }
+  File?: { InactiveServices?: string[]; ExposedServices?: string[]; CreatablePaths?: string[] }
   /** The location of the project. Only a stack with the defaults stores it. */
   Origin?: StackOriginJson
   /** In place of objects: see `StacksClient.prepareRollback`. */

@@ -19,7 +19,6 @@ import { errnoOf, StatusError, unavailable } from '#base/errors.js'
 import { idSource } from '#base/id.js'
 import { Scope } from '#base/scope.js'
 import { BuildKitServer } from '#buildkit/server.js'
-import { defaultHost } from '#client/host.js'
 import { generateName } from '#engine/containers/names.js'
 import { EnginePaths } from '#engine/containers/paths.js'
 import { returnFreeMemory } from '#engine/kernel/malloc.js'
@@ -86,6 +85,7 @@ import { DaemonUsers } from './users/daemon-users.js'
 import { hostAcmeNetwork } from '#manager/http/acme/acme-network.js'
 import { HostAlertSender } from '#manager/monitoring/alerts/senders/host-sender.js'
 import { EventReader } from '#manager/history/event-reader.js'
+import { findOwnSocket } from '#model/hosts/engine-socket.js'
 import { questions } from '#model/questions/questions.js'
 import { ImageCleanup } from '#node/cleanup/image-cleanup.js'
 import { ImagePinner } from '#node/image-pinner.js'
@@ -392,7 +392,7 @@ export async function startDaemon(
       docker,
       parts,
       config,
-      ownSocket: (config.host.find((host) => host.startsWith('unix:///')) ?? defaultHost).slice('unix://'.length),
+      ownSocket: findOwnSocket(config.host),
       hasService: (name) => swarm.membership?.manager?.store.view().byName('service', name) !== undefined,
       environment: process.env,
       ids,

@@ -30,6 +30,7 @@ import {
   type Kind,
 } from './schema/kinds.js'
 import { field, message, optional, part, stored, type ModelOf } from './schema/message.js'
+import type { NewPaths } from './data/new-paths.js'
 import type { Failure } from './monitoring/failure.js'
 
 /** When a task that ended is restarted in its slot. */
@@ -372,6 +373,8 @@ export interface Service {
   stopWait?: { message: string; members: string[]; sinceMs: number }
   /** The members of its cluster, by name, that a user has told skep not to wait for. */
   excused?: { members: string[] }
+  /** The binds that no task has started with yet, and that nodes create. */
+  newPaths?: NewPaths
   /** The addresses that the slots of a cluster keep from task to task. Absent without any. */
   slotAddresses?: { kept: SlotAddresses[] }
   /** The digests that following its image does not deploy again, the oldest first. Absent without any. */

@@ -7,6 +7,7 @@ import type { NodeId, ServiceId, TaskId } from './ids.js'
 import type { Network } from './network.js'
 import { TaskState } from './task-state.js'
 import type { VolumeAttachment } from './volume.js'
+import type { NewPaths } from './data/new-paths.js'
 import type { Failure } from './monitoring/failure.js'
 import { parseTaskMark } from './monitoring/stored-text.js'
 
@@ -48,6 +49,8 @@ export interface Task {
   attempts?: number
   /** Its service's, when the task was created. */
   confinement?: Confinement
+  /** The binds that its node creates, as its service had them when the task was created. */
+  newPaths?: NewPaths
   /** The ports that an earlier task of its slot has reported. Absent if none has, or the task is not ready by its port. */
   listenedBefore?: ListeningPorts
   /**

@@ -38,6 +38,7 @@ export interface AgentHost {
 
 /** The settings of the daemon that its agent reads. */
 export interface AgentSettings {
+  host?: readonly string[]
   'data-root': string
   'exec-root': string
   'wireguard-path': string | undefined

@@ -5,6 +5,7 @@ import { DefaultVolumes } from '#agent/executor/default-volumes.js'
 import { findTaskWrites, readLastOutput } from '#agent/executor/ended-tasks.js'
 import { mayHaveOnlyCopy, type LocalDataDeps } from '#agent/executor/local-data.js'
 import type { Worker } from '#agent/worker.js'
+import { findOwnSocket } from '#model/hosts/engine-socket.js'
 import type { Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { SwarmAccess } from './agent-side.js'
@@ -57,6 +58,10 @@ export class TaskDataParts implements Disposable {
         .all()
         .some(({ status, record }) => status === 'running' && record.mounts.some(({ name }) => name === volume))
     this.forExecutor = {
+      hostBinds: {
+        ownSocket: findOwnSocket(deps.config.host),
+        exists: async (path) => (await engine.context.files.find(path)) !== undefined,
+      },
       volumeObstacle: (task) => this.guard.findObstacle(task),
       volumeProblem: (task) => this.transfers.moves.departures.findProblem(task),
       bindSource: (task, source) => resolveBindSource(deps.parts.db, task, source),

@@ -152,6 +152,9 @@ function listExposed({ Config: config }: ContainerInspectResponse): number[] {
 
 /** The program has ended with code 0. That is a failure only if clients need its port. */
 function concludeEnded(task: Task, awaited: AwaitedPort | undefined): undefined {
-  if (!awaited?.neededBy || (awaited.neededBy !== 'route' && mayEnd(task.spec))) return undefined
+  // The earlier task of a server must not give way to it.
+  const wasServer =
+    task.hasDefaults && task.spec.restart?.condition === 'on-failure' && task.listenedBefore?.ports.length
+  if (!awaited?.neededBy || (awaited.neededBy !== 'route' && mayEnd(task.spec) && !wasServer)) return undefined
   throw unavailable(`the program has ended before it listened on port ${awaited.port}`)
 }

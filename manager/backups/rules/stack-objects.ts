@@ -3,16 +3,16 @@ import { httpRoutesOf, secretsOf as routeSecretsOf } from '#model/http/http-rout
 import { listMountedImages } from '#model/images/pinned-image.js'
 import { isPredefinedNetwork } from '#model/network.js'
 import type { SecretSpec } from '#model/secret.js'
-import type { NetworkAttachmentConfig, Service, ServiceSpec } from '#model/service.js'
+import { isJobMode, type NetworkAttachmentConfig, type Service, type ServiceSpec } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
 import { currentNameOf } from '#model/services/file-version.js'
+import { mayEndWell } from '#model/services/restart-policy.js'
 import { commitOf } from '#model/stacks/stack-record.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import { listSavedServices } from './policy.js'
 import { withSavedHostnames } from '../../orchestrator/rules/kept-hostnames.js'
 import { scheduledMountsOf } from '../../data/rules/backup-plans.js'
-import { runsToEnd } from '../../orchestrator/rules/migrations.js'
 import { hasDefaults } from '../../stacks/rules/defaults.js'
 import { isFromStackFile } from '../../stacks/rules/file-objects.js'
 import { membersOf } from '../../stacks/rules/members.js'
@@ -119,7 +119,7 @@ function withNames(tx: ReadTx, spec: ServiceSpec, fileNames: ReadonlyMap<string,
 
 /** Whether a service that runs once has completed with its present spec. */
 function hasCompleted(tx: ReadTx, { id, spec, runs }: Service): boolean {
-  if (runs || !runsToEnd(spec)) return false
+  if (runs || !(isJobMode(spec.mode) || mayEndWell(spec))) return false
   const oldestFirst = tx.tasksByService(id).toSorted((a, b) => a.meta.createdAtMs - b.meta.createdAtMs)
   const latest = new Map(oldestFirst.map((task) => [task.slot || task.nodeId, task]))
   return latest.size > 0 && [...latest.values()].every(({ status }) => status.state === TaskState.complete)

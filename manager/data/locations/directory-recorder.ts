@@ -13,6 +13,7 @@ import { batch } from '../../store/batch.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { directoryRecordsOf, findDirectoryHome, singleWriterDataOf } from '../rules/directory-homes.js'
+import { recordUsedPaths } from '../rules/used-paths.js'
 import { lastStarted } from '../rules/volume-homes.js'
 import { recordMounts } from './mount-records.js'
 
@@ -47,6 +48,7 @@ class DirectoryRecorder implements LoopHandler {
       const service = tx.get('service', id)
       if (!service) return
       recordMounts(tx, service)
+      recordUsedPaths(tx, service)
       if (singleWriterDataOf(service, volumeUserOf(service, 1)).length > 0) recordService(tx, service)
     })
     if (store.view().count('directoryLocation') > Math.max(countBefore, leftoversMax))

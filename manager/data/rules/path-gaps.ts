@@ -3,12 +3,15 @@ import { groupBy } from '#base/group.js'
 import { boundPathsOf, findingOf, type BoundPath } from '#model/data/bound-paths.js'
 import { mayHoldState } from '#model/data/data-writer.js'
 import { slotCountOf, volumeUserOf, type VolumeUser } from '#model/data/local-volumes.js'
+import { findNewPath, staysNew } from '#model/data/new-paths.js'
 import { askedPathsMax, type PathGap, type PathState } from '#model/data/path-gap.js'
 import { isSystemPath } from '#model/data/task-data.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
+import { isEngineSocket } from '#model/hosts/engine-socket.js'
 import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { replicasShareData } from '#model/stacks/task-groups.js'
+import { clusterOf } from '#model/services/service-cluster.js'
 import { isWanted, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { findDirectoryHome, keepsItsFiles, singleWriterDataOf } from './directory-homes.js'
@@ -33,8 +36,17 @@ export function listPathUses(tx: ReadTx, service: Service): PathUse[] {
   const plannedCount = boundPathsOf(first).some(({ isPerSlot }) => isPerSlot) ? Math.min(slotCount, askedPathsMax) : 1
   const planned = Array.from({ length: Math.max(1, plannedCount) }, (_, at) => volumeUserOf(service, at + 1))
   const uses = new Map<string, PathUse>()
+  const { defaults, task } = service.spec
+  // Such replicas cannot share the node on which the first one has created a directory.
+  const needsOwnNodes = clusterOf(service.spec) !== undefined || Boolean(task.placement?.maxReplicas)
   for (const user of [...planned, ...tx.tasksByService(service.id).filter(isWanted)])
-    for (const bound of boundPathsOf(user)) getOrCreate(uses, bound.path, () => ({ ...bound, user }))
+    for (const bound of boundPathsOf(user)) {
+      const { path } = bound
+      if (defaults && isEngineSocket(path)) continue
+      const isCreated =
+        bound.isCreated || (findNewPath(service, path) !== undefined && (needsOwnNodes || staysNew(path)))
+      getOrCreate(uses, path, () => ({ ...bound, isCreated, user }))
+    }
   return [...uses.values()].slice(0, askedPathsMax)
 }
 

@@ -27,8 +27,9 @@ export async function askForPaths(deps: AskDeps, tx: ReadTx, services: readonly 
   for (const service of services) {
     const uses = listPathUses(tx, service)
     const nodes = uses.length > 0 ? listConcernedNodes(tx, service) : []
+    const above = service.newPaths?.paths.flatMap(({ within }) => (within ? { path: within } : [])) ?? []
     for (const node of nodes.length > nodesMax ? [] : nodes.filter(({ status }) => status.state === NodeState.ready))
-      for (const { path } of uses) getOrCreate(asked, node, () => new Set<string>()).add(path)
+      for (const { path } of [...uses, ...above]) getOrCreate(asked, node, () => new Set<string>()).add(path)
   }
   return new Map(
     await Promise.all(

@@ -1,6 +1,7 @@
 import { nodeName, type Node } from '#model/node.js'
 import type { Fault, Restart } from '#model/monitoring/problem.js'
-import { isJobMode, RestartCondition, type Service } from '#model/service.js'
+import { isJobMode, type Service } from '#model/service.js'
+import { mayEndWell } from '#model/services/restart-policy.js'
 import { isWanted, type Task } from '#model/task.js'
 import { TaskState, taskStateName, isFailure } from '#model/task-state.js'
 import { describeFailure, describeRemedy } from '#model/monitoring/failure-text.js'
@@ -276,8 +277,9 @@ function hasEndedByItself({ status: { state } }: Task): boolean {
 
 /** A command that is not restarted after its end has done its work. */
 function isDone(service: Service, task: Task): boolean {
-  const { condition = RestartCondition.any } = task.spec.restart ?? {}
-  return task.status.state === TaskState.complete && (isJob(service) || condition !== RestartCondition.any)
+  return (
+    task.status.state === TaskState.complete && (isJob(service) || mayEndWell({ ...service.spec, task: task.spec }))
+  )
 }
 
 /** `A task on h2`. */

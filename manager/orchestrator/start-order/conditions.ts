@@ -109,7 +109,7 @@ function isMet(
 /** Whether the tasks are of the current spec. A tolerated failure may leave others behind. */
 function isRolledOut(service: Service, waiter: Service, view: DependencyView): boolean {
   const tasks = view.tasks(service.id)
-  if (sharesMonitoring(waiter, service))
+  if (sharesMonitoring(waiter, view.tasks(waiter.id), service))
     return tasks.every((task) => !isWanted(task) || (isBack(task) && !isOutdated(service, task, view)))
   const state = service.updateStatus?.state
   if (state !== undefined) return state === UpdateState.completed

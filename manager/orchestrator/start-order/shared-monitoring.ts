@@ -1,20 +1,24 @@
 import { UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { defaultMonitorMs, monitorMsOf } from '#model/services/lasting.js'
-import { mayEnd } from '#model/services/restart-policy.js'
+import { mayEndWell, runsOrRestarts } from '#model/services/restart-policy.js'
 import { leavesFailureToStack } from '#model/services/service-defaults.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import type { Task } from '#model/task.js'
 
 /**
  * Whether a service may be updated during the monitoring period of one that it depends on. That period still decides the
  * deployment, and a stack with the defaults takes both back if it fails. What no rollback undoes has to wait: data, a
- * `pre_start`, and a program that runs once. A file that sets its own `monitor` gets that wait too.
+ * `pre_start`, and a program that runs once. A file that sets its own `monitor` gets that wait too. `tasks` are
+ * those of the service that waits.
  */
-export function sharesMonitoring({ spec }: Service, dependency: Service): boolean {
+export function sharesMonitoring({ spec }: Service, tasks: readonly Task[], dependency: Service): boolean {
   const other = dependency.spec
   if (dependency.updateStatus?.state !== UpdateState.updating || dependency.canary) return false
   if (spec.labels[stackLabel] !== other.labels[stackLabel] || monitorMsOf(other.update) !== defaultMonitorMs)
     return false
-  return goesBackWithStack(spec) && goesBackWithStack(other) && !spec.before?.preStart.length && !mayEnd(spec.task)
+  // Without `restart`, only a task that still runs tells a worker from a script.
+  const mayRunOnce = mayEndWell(spec) && !tasks.some((task) => runsOrRestarts(task) && task.status.container)
+  return goesBackWithStack(spec) && goesBackWithStack(other) && !spec.before?.preStart.length && !mayRunOnce
 }
 
 function goesBackWithStack(spec: ServiceSpec): boolean {

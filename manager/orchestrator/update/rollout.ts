@@ -2,7 +2,7 @@ import { must } from '#base/assert.js'
 import type { TaskId } from '#model/ids.js'
 import { FailureAction, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
 import { monitorMsOf } from '#model/services/lasting.js'
-import { mayEnd } from '#model/services/restart-policy.js'
+import { mayEnd, mayEndWell } from '#model/services/restart-policy.js'
 import { isLate } from '#model/services/slow-start.js'
 import { waitingMaxMs } from '#model/services/start-limits.js'
 import { failureOfChecks, isBack, trafficCheckOf } from '#model/services/traffic.js'
@@ -306,7 +306,7 @@ export class Rollout {
         task.status.state === TaskState.orphaned
       )
         continue
-      if (task.status.state === TaskState.complete && mayEnd(task.spec)) continue
+      if (task.status.state === TaskState.complete && mayEndWell(this.service.spec)) continue
       const action = this.countFailure(taskId, made.slot, failureOfTask(task))
       if (action) return action
     }

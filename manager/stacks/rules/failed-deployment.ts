@@ -2,7 +2,7 @@
 import { isUndoActor } from '#model/access/actor.js'
 import { isJobMode, UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
-import { mayEnd, runsOrRestarts } from '#model/services/restart-policy.js'
+import { mayEndWell, runsOrRestarts } from '#model/services/restart-policy.js'
 import type { FailedDeployment, RollbackState, ServiceAfterFailure } from '#model/stacks/failed-deployment.js'
 import { hasCompleted, type StoredRevision } from '#model/stacks/stack-record.js'
 import { TaskState } from '#model/task-state.js'
@@ -75,10 +75,14 @@ function judgeRollback(undo: StoredRevision | undefined, reason: string, service
 }
 
 function isMeantToRun(tx: ReadTx, service: Service): boolean {
-  const { mode, task } = service.spec
+  const { mode } = service.spec
   if (isJobMode(mode) || isMigration(tx, service) || (mode.kind === 'replicated' && mode.replicas === 0)) return false
   const tasks = tx.tasksByService(service.id)
-  return !mayEnd(task) || tasks.some(runsOrRestarts) || !tasks.some(({ status }) => status.state === TaskState.complete)
+  return (
+    !mayEndWell(service.spec) ||
+    tasks.some(runsOrRestarts) ||
+    !tasks.some(({ status }) => status.state === TaskState.complete)
+  )
 }
 
 function describeService(

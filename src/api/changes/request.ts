@@ -74,13 +74,15 @@ const stackOrigin: Check<StackOrigin> = (value, path) => {
   return { machine: shorten(Machine), directory: shorten(Directory), repository: shorten(Repository) }
 }
 
-const fileJson = shape<{ InactiveServices?: string[]; ExposedServices?: string[] }>({
+const fileJson = shape<{ InactiveServices?: string[]; ExposedServices?: string[]; CreatablePaths?: string[] }>({
   InactiveServices: listOf(text),
   ExposedServices: listOf(text),
+  CreatablePaths: listOf(text),
 })
 
 const subjectLengthMax = 200
 const filledVolumesMax = 100
+const creatablePathsMax = 10_000
 
 /** `RegistryAuth` has the credentials for services by their names, as `X-Registry-Auth` has them. */
 export const sentChanges: Check<SentChanges> = (value, path) => {
@@ -126,6 +128,9 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
   const file = read('File', fileJson, undefined)
   const exposed = new Set(file?.ExposedServices)
   checkServiceCount(file?.InactiveServices?.length ?? 0)
+  const creatable = file?.CreatablePaths
+  if (creatable && creatable.length > creatablePathsMax)
+    throw invalid(`CreatablePaths may name up to ${creatablePathsMax} paths`)
   return {
     secrets: list('Secrets', secretSpec.fromJson),
     configs: list('Configs', configSpec.fromJson),
@@ -146,7 +151,9 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     ...(lifetime !== undefined && { lifetime: parseLifetime(lifetime) }),
     ...(read('Defaults', flag, false) && { defaults: true }),
     ...(origin && { origin }),
-    ...(file && { file: { inactiveServices: file.InactiveServices ?? [] } }),
+    ...(file && {
+      file: { inactiveServices: file.InactiveServices ?? [], ...(creatable && { hostPaths: { creatable } }) },
+    }),
     ...(firstTasks.length > 0 && { firstTasks }),
     ...(Object.keys(filledVolumes).length > 0 && { filledVolumes }),
     ...(images.length > 0 && { builds: { images } }),

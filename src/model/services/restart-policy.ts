@@ -1,5 +1,6 @@
 import { defaults } from '../defaults.js'
-import { RestartCondition, type TaskSpec } from '../service.js'
+import { httpRoutesOf } from '../http/http-route.js'
+import { RestartCondition, type ServiceSpec, type TaskSpec } from '../service.js'
 import { TaskState } from '../task-state.js'
 import { isWanted, type Task } from '../task.js'
 
@@ -11,6 +12,15 @@ export function restartDelayMs(task: Pick<Task, 'spec'>): number {
 /** Whether exit code 0 is a proper end for the program, which is then not started again. */
 export function mayEnd({ restart }: TaskSpec): boolean {
   return (restart?.condition ?? RestartCondition.any) !== RestartCondition.any
+}
+
+/**
+ * Whether a service that has ended with code 0 has done its work. In a stack of `skep deploy`, a server without `restart`
+ * stays ended too, but its clients miss it.
+ */
+export function mayEndWell({ task, defaults: record, labels, endpoint }: ServiceSpec): boolean {
+  if (!record || record.role === 'job' || task.restart?.condition !== RestartCondition.onFailure) return mayEnd(task)
+  return httpRoutesOf(labels).length === 0 && !endpoint?.ports.length && record.mention !== 'addressed'
 }
 
 /**

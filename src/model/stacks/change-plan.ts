@@ -46,7 +46,11 @@ export interface ChangeRequest {
    * Set if the request has all that a Compose file has. A stack with the defaults then loses what the request lacks, except
    * data and the services of profiles that are not active.
    */
-  file?: { inactiveServices: string[] }
+  file?: {
+    inactiveServices: string[]
+    /** The sources of the binds for which Compose would create a directory. Absent if the client does not say. */
+    hostPaths?: { creatable: string[] }
+  }
   /** The location of the project. Only a stack with the defaults stores it. */
   origin?: StackOrigin
   firstTasks?: FirstTask[]

@@ -848,6 +848,9 @@ export namespace skep {
             /** Service slotAddresses. */
             slotAddresses?: (skep.v1.KeptAddresses.$Properties|null);
 
+            /** Service newPaths. */
+            newPaths?: (skep.v1.NewPaths.$Properties|null);
+
             /** Service failedDigests. */
             failedDigests?: (skep.v1.FailedDigests.$Properties|null);
 
@@ -961,6 +964,9 @@ export namespace skep {
                 /** Service slotAddresses */
                 slotAddresses?: (skep.v1.KeptAddresses.$Properties|null);
 
+                /** Service newPaths */
+                newPaths?: (skep.v1.NewPaths.$Properties|null);
+
                 /** Service failedDigests */
                 failedDigests?: (skep.v1.FailedDigests.$Properties|null);
 
@@ -973,6 +979,142 @@ export namespace skep {
 
             /** Shape of a Service. */
             type $Shape = skep.v1.Service.$Properties;
+        }
+
+        /**
+         * Properties of a NewPaths.
+         * @deprecated Use skep.v1.NewPaths.$Properties instead.
+         */
+        interface INewPaths extends skep.v1.NewPaths.$Properties {
+        }
+
+        /** Represents a NewPaths. */
+        class NewPaths {
+
+            /**
+             * Constructs a new NewPaths.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.NewPaths.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NewPaths paths. */
+            paths: skep.v1.NewPath.$Properties[];
+
+            /**
+             * Creates a new NewPaths instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NewPaths instance
+             */
+            static create(properties: skep.v1.NewPaths.$Shape): skep.v1.NewPaths & skep.v1.NewPaths.$Shape;
+            static create(properties?: skep.v1.NewPaths.$Properties): skep.v1.NewPaths;
+
+            /**
+             * Encodes the specified NewPaths message. Does not implicitly {@link skep.v1.NewPaths.verify|verify} messages.
+             * @param message NewPaths message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.NewPaths.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NewPaths message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.NewPaths & skep.v1.NewPaths.$Shape} NewPaths
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NewPaths & skep.v1.NewPaths.$Shape;
+        }
+
+        namespace NewPaths {
+
+            /** Properties of a NewPaths. */
+            interface $Properties {
+
+                /** NewPaths paths */
+                paths?: (skep.v1.NewPath.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NewPaths. */
+            type $Shape = skep.v1.NewPaths.$Properties;
+        }
+
+        /**
+         * Properties of a NewPath.
+         * @deprecated Use skep.v1.NewPath.$Properties instead.
+         */
+        interface INewPath extends skep.v1.NewPath.$Properties {
+        }
+
+        /** Represents a NewPath. */
+        class NewPath {
+
+            /**
+             * Constructs a new NewPath.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.NewPath.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NewPath path. */
+            path: string;
+
+            /** NewPath within. */
+            within: string;
+
+            /**
+             * Creates a new NewPath instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NewPath instance
+             */
+            static create(properties: skep.v1.NewPath.$Shape): skep.v1.NewPath & skep.v1.NewPath.$Shape;
+            static create(properties?: skep.v1.NewPath.$Properties): skep.v1.NewPath;
+
+            /**
+             * Encodes the specified NewPath message. Does not implicitly {@link skep.v1.NewPath.verify|verify} messages.
+             * @param message NewPath message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.NewPath.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NewPath message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.NewPath & skep.v1.NewPath.$Shape} NewPath
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NewPath & skep.v1.NewPath.$Shape;
+        }
+
+        namespace NewPath {
+
+            /** Properties of a NewPath. */
+            interface $Properties {
+
+                /** NewPath path */
+                path?: (string|null);
+
+                /** NewPath within */
+                within?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NewPath. */
+            type $Shape = skep.v1.NewPath.$Properties;
         }
 
         /**
@@ -2835,6 +2977,9 @@ export namespace skep {
             /** Task isGivenUp. */
             isGivenUp?: (boolean|null);
 
+            /** Task newPaths. */
+            newPaths?: (skep.v1.NewPaths.$Properties|null);
+
             /** Task listenedBefore. */
             listenedBefore?: (skep.v1.ListeningPorts.$Properties|null);
 
@@ -2944,6 +3089,9 @@ export namespace skep {
 
                 /** Task isGivenUp */
                 isGivenUp?: (boolean|null);
+
+                /** Task newPaths */
+                newPaths?: (skep.v1.NewPaths.$Properties|null);
 
                 /** Task listenedBefore */
                 listenedBefore?: (skep.v1.ListeningPorts.$Properties|null);
@@ -29994,6 +30142,9 @@ export namespace skep {
             /** DeployedFile inactiveServices. */
             inactiveServices: string[];
 
+            /** DeployedFile hostPaths. */
+            hostPaths?: (skep.v1.HostPaths.$Properties|null);
+
             /**
              * Creates a new DeployedFile instance using the specified properties.
              * @param [properties] Properties to set
@@ -30029,12 +30180,80 @@ export namespace skep {
                 /** DeployedFile inactiveServices */
                 inactiveServices?: (string[]|null);
 
+                /** DeployedFile hostPaths */
+                hostPaths?: (skep.v1.HostPaths.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a DeployedFile. */
             type $Shape = skep.v1.DeployedFile.$Properties;
+        }
+
+        /**
+         * Properties of a HostPaths.
+         * @deprecated Use skep.v1.HostPaths.$Properties instead.
+         */
+        interface IHostPaths extends skep.v1.HostPaths.$Properties {
+        }
+
+        /** Represents a HostPaths. */
+        class HostPaths {
+
+            /**
+             * Constructs a new HostPaths.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.HostPaths.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HostPaths creatable. */
+            creatable: string[];
+
+            /**
+             * Creates a new HostPaths instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns HostPaths instance
+             */
+            static create(properties: skep.v1.HostPaths.$Shape): skep.v1.HostPaths & skep.v1.HostPaths.$Shape;
+            static create(properties?: skep.v1.HostPaths.$Properties): skep.v1.HostPaths;
+
+            /**
+             * Encodes the specified HostPaths message. Does not implicitly {@link skep.v1.HostPaths.verify|verify} messages.
+             * @param message HostPaths message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.HostPaths.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HostPaths message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.HostPaths & skep.v1.HostPaths.$Shape} HostPaths
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HostPaths & skep.v1.HostPaths.$Shape;
+        }
+
+        namespace HostPaths {
+
+            /** Properties of a HostPaths. */
+            interface $Properties {
+
+                /** HostPaths creatable */
+                creatable?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HostPaths. */
+            type $Shape = skep.v1.HostPaths.$Properties;
         }
 
         /**

@@ -1166,6 +1166,7 @@ export const skep = $root.skep = (() => {
             Service.prototype.stopWait = null;
             Service.prototype.excused = null;
             Service.prototype.slotAddresses = null;
+            Service.prototype.newPaths = null;
             Service.prototype.failedDigests = null;
             Service.prototype.hostnames = null;
 
@@ -1254,6 +1255,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.KeptAddresses.encode(message.slotAddresses, writer.uint32(666).fork(), _depth + 1).ldelim();
                 if (message.failedDigests != null)
                     $root.skep.v1.FailedDigests.encode(message.failedDigests, writer.uint32(722).fork(), _depth + 1).ldelim();
+                if (message.newPaths != null)
+                    $root.skep.v1.NewPaths.encode(message.newPaths, writer.uint32(730).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1446,6 +1449,12 @@ export const skep = $root.skep = (() => {
                             message.slotAddresses = $root.skep.v1.KeptAddresses.decode(reader, reader.size(), $undefined, _depth + 1, message.slotAddresses);
                             continue;
                         }
+                    case 91: {
+                            if (wireType !== 2)
+                                break;
+                            message.newPaths = $root.skep.v1.NewPaths.decode(reader, reader.size(), $undefined, _depth + 1, message.newPaths);
+                            continue;
+                        }
                     case 90: {
                             if (wireType !== 2)
                                 break;
@@ -1476,6 +1485,191 @@ export const skep = $root.skep = (() => {
             };
 
             return Service;
+        })();
+
+        v1.NewPaths = (function() {
+
+            const NewPaths = function (properties) {
+                this.paths = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            NewPaths.prototype.paths = $util.emptyArray;
+
+            NewPaths.create = function(properties) {
+                return new NewPaths(properties);
+            };
+
+            NewPaths.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.paths != null && message.paths.length)
+                    for (let i = 0; i < message.paths.length; ++i)
+                        $root.skep.v1.NewPath.encode(message.paths[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            NewPaths.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.NewPaths();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.paths && message.paths.length))
+                                message.paths = [];
+                            message.paths.push($root.skep.v1.NewPath.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return NewPaths;
+        })();
+
+        v1.NewPath = (function() {
+
+            const NewPath = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            NewPath.prototype.path = "";
+            NewPath.prototype.within = "";
+
+            NewPath.create = function(properties) {
+                return new NewPath(properties);
+            };
+
+            NewPath.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.path != null && message.path !== "")
+                    writer.uint32(10).string(message.path);
+                if (message.within != null && message.within !== "")
+                    writer.uint32(18).string(message.within);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            NewPath.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.NewPath();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.path = value;
+                            else
+                                delete message.path;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.within = value;
+                            else
+                                delete message.within;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return NewPath;
         })();
 
         v1.StopWait = (function() {
@@ -4226,6 +4420,7 @@ export const skep = $root.skep = (() => {
             Task.prototype.confinement = null;
             Task.prototype.stopsForRestore = null;
             Task.prototype.isGivenUp = null;
+            Task.prototype.newPaths = null;
             Task.prototype.listenedBefore = null;
             Task.prototype.hasDefaults = null;
             Task.prototype.hostname = null;
@@ -4339,6 +4534,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(522).string(message.hostname);
                 if (message.isGivenUp != null)
                     writer.uint32(560).bool(message.isGivenUp);
+                if (message.newPaths != null)
+                    $root.skep.v1.NewPaths.encode(message.newPaths, writer.uint32(730).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4535,6 +4732,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.isGivenUp = reader.bool();
                             message._isGivenUp = "isGivenUp";
+                            continue;
+                        }
+                    case 91: {
+                            if (wireType !== 2)
+                                break;
+                            message.newPaths = $root.skep.v1.NewPaths.decode(reader, reader.size(), $undefined, _depth + 1, message.newPaths);
                             continue;
                         }
                     case 40: {
@@ -46351,6 +46554,7 @@ export const skep = $root.skep = (() => {
             };
 
             DeployedFile.prototype.inactiveServices = $util.emptyArray;
+            DeployedFile.prototype.hostPaths = null;
 
             DeployedFile.create = function(properties) {
                 return new DeployedFile(properties);
@@ -46366,6 +46570,8 @@ export const skep = $root.skep = (() => {
                 if (message.inactiveServices != null && message.inactiveServices.length)
                     for (let i = 0; i < message.inactiveServices.length; ++i)
                         writer.uint32(10).string(message.inactiveServices[i]);
+                if (message.hostPaths != null)
+                    $root.skep.v1.HostPaths.encode(message.hostPaths, writer.uint32(642).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -46379,7 +46585,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -46407,6 +46613,12 @@ export const skep = $root.skep = (() => {
                             message.inactiveServices.push(reader.stringVerify());
                             continue;
                         }
+                    case 80: {
+                            if (wireType !== 2)
+                                break;
+                            message.hostPaths = $root.skep.v1.HostPaths.decode(reader, reader.size(), $undefined, _depth + 1, message.hostPaths);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -46425,6 +46637,93 @@ export const skep = $root.skep = (() => {
             };
 
             return DeployedFile;
+        })();
+
+        v1.HostPaths = (function() {
+
+            const HostPaths = function (properties) {
+                this.creatable = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            HostPaths.prototype.creatable = $util.emptyArray;
+
+            HostPaths.create = function(properties) {
+                return new HostPaths(properties);
+            };
+
+            HostPaths.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.creatable != null && message.creatable.length)
+                    for (let i = 0; i < message.creatable.length; ++i)
+                        writer.uint32(10).string(message.creatable[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            HostPaths.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.HostPaths();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.creatable && message.creatable.length))
+                                message.creatable = [];
+                            message.creatable.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return HostPaths;
         })();
 
         v1.Builds = (function() {

@@ -1,0 +1,32 @@
+import { mountSpec, type MountSpec } from '#model/containers/container-spec.js'
+import { findNewPath, isTimeZoneFile } from '#model/data/new-paths.js'
+import { cleanPath } from '#model/data/task-data.js'
+import { isEngineSocket } from '#model/hosts/engine-socket.js'
+import type { Task } from '#model/task.js'
+
+export interface HostBinds {
+  /** The path on which this daemon listens. */
+  ownSocket: string
+  exists(path: string): Promise<boolean>
+}
+
+const creating = mountSpec.fromJson({ BindOptions: { CreateMountpoint: true } }, '').bind
+
+/** The task with the binds that a stack of `skep deploy` gets on this node. */
+export async function withHostBinds(task: Task, host: HostBinds | undefined): Promise<Task> {
+  const { container } = task.spec
+  if (!host || !container || !(task.hasDefaults || task.newPaths)) return task
+  const mounts = await Promise.all(container.mounts.map((mount) => resolveBind(task, mount, host)))
+  return { ...task, spec: { ...task.spec, container: { ...container, mounts: mounts.flat() } } }
+}
+
+async function resolveBind(task: Task, mount: MountSpec, host: HostBinds): Promise<MountSpec[]> {
+  if (mount.type !== 'bind') return [mount]
+  if (isEngineSocket(mount.source)) return [{ ...mount, source: host.ownSocket }]
+  const found = findNewPath(task, cleanPath(mount.source))
+  if (!found || !creating) return [mount]
+  if (isTimeZoneFile(found.path)) return (await host.exists(found.path)) ? [mount] : []
+  // The new directory would also bring back the one above it, empty.
+  if (found.within !== '' && !(await host.exists(found.within))) return [mount]
+  return [{ ...mount, bind: { ...creating, ...mount.bind, createMountpoint: true } }]
+}
