@@ -66,7 +66,12 @@ function bindSource(written: string, { value }: YamlNode, at: KeyPath): string {
   const source = absolutePath(written, at)
   const raw = value instanceof Map ? (value as ReadonlyMap<string, YamlNode>).get('source')?.value : value
   const isInCurrentDirectory = typeof raw === 'string' && /^\$(\{\w+:?-\$)?\{?PWD\b/.test(raw)
-  if (source !== written || isInCurrentDirectory) at.reader.options.onLocalBind?.(written, source)
+  const { home, folder, onLocalBind } = at.reader.options
+  const isBelow = (directory?: string): boolean => Boolean(directory) && `${source}/`.startsWith(`${directory}/`)
+  // `$HOME` is another spelling of `~`. Within the project, it has always been a path of the node.
+  const isInHome = typeof raw === 'string' && /^\$(\{\w+:?-\$)?\{?HOME\b/.test(raw) && isBelow(home) && !isBelow(folder)
+  if (isInHome) onLocalBind?.(`~${source.slice(home?.length)}`, source)
+  else if (source !== written || isInCurrentDirectory) onLocalBind?.(written, source)
   return source
 }
 

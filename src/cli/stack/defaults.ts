@@ -4,6 +4,7 @@ import type { Changes } from '#client/plans.js'
 import { isAtLeast } from '#model/release.js'
 import { defaultsSince, explainOlderManagers } from '#model/stacks/stack-defaults.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
+import { listCreatablePaths } from './compose-rule/host-paths.js'
 import type { StackFile } from './load.js'
 import { scopedName } from './names.js'
 
@@ -54,6 +55,7 @@ export function checkHasServices(stack: string, { services, inactive }: StackFil
 export function describeFile(stack: string, { services, inactive }: StackFile): NonNullable<Changes['File']> {
   return {
     InactiveServices: inactive.map((key) => scopedName(stack, key)),
+    CreatablePaths: listCreatablePaths({ services }),
     ExposedServices: Object.entries(services).flatMap(([key, { expose }]) =>
       expose?.length ? scopedName(stack, key) : [],
     ),

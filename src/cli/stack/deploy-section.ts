@@ -95,7 +95,7 @@ function rollout(keyPath: string, config: Deploy['update_config']): ServiceSpec[
   }
 }
 
-/** `deploy.restart_policy`, or `restart`. Without either, a migration runs once, as in Compose, and other services restart always. */
+/** `deploy.restart_policy`, or `restart`. Without either, a migration runs once, as in Compose. See also `setRestartRule`. */
 function restartPolicy(keyPath: string, { deploy, restart }: Service, runsToEnd: boolean): TaskSpec['RestartPolicy'] {
   const policy = deploy?.restart_policy
   if (policy)

@@ -21,7 +21,6 @@ import { withConfigHints } from './refusals.js'
 import { reviewChanges, showsPlan, type ReviewOptions } from './review.js'
 import { withKeptTagsNote } from './settle-images.js'
 import { findSettled } from './settled-services.js'
-import { withShippingNotes } from './shipping/shipping-notes.js'
 import { findProject } from './takeover/project.js'
 import { Takeover } from './takeover/take-over.js'
 
@@ -102,7 +101,10 @@ async function deployWith(
     builds,
   )
   const takeover = prepared.project && new Takeover(context, prepared.project, prepared, file)
-  const changes = { ...changesOf(prepared, options), ...(options.hasDefaults && { File: describeFile(stack, file) }) }
+  const changes = {
+    ...changesOf(prepared, options),
+    ...(options.hasDefaults && { File: describeFile(stack, prepared.file) }),
+  }
   const { sharedNames } = builds
   const { paths } = prepared
   const planned = {
@@ -119,8 +121,8 @@ async function deployWith(
   // In a project that builds, the images of registries are other people's.
   const pulled = Object.values(file.services).some(({ build }) => build) ? [] : prepared.targets
   const amend = (plan: ChangePlanJson): ChangePlanJson => {
-    const withPaths = withShippingNotes(paths.amend(takeover?.amend(plan) ?? plan, options), prepared.shipment?.notes)
-    return (made = withKeptTagsNote(withPaths, pulled))
+    const withPaths = paths.amend(takeover?.amend(plan) ?? plan, options)
+    return (made = withKeptTagsNote({ ...withPaths, Notes: [...(withPaths.Notes ?? []), ...prepared.notes] }, pulled))
   }
   const review = () => reviewChanges(context, planned, withProject(options, prepared), scopedName(stack, ''), amend)
   const isReviewed =
@@ -137,8 +139,7 @@ async function deployWith(
   }
   if (typeof shown === 'number') return shown
   if (!showsPlan(context, options))
-    for (const note of [...paths.listNotes(), ...(prepared.shipment?.notes ?? [])])
-      context.stderr.write(escapeInLines(`note: ${note}\n`))
+    for (const note of [...paths.listNotes(), ...prepared.notes]) context.stderr.write(escapeInLines(`note: ${note}\n`))
   await prepared.shipment?.upload()
   if (made?.Changes.length && (await rehearse()) === false) return 1
   const filled = await paths.copyData(shown, options)

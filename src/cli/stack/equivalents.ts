@@ -1,5 +1,6 @@
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { chosenPortsLabel, ignoreKeysLabel } from '#model/hosts/migration.js'
+import { hasDefaultPolicy } from './compose-rule/restart-rule.js'
 
 /**
  * Docker's clients sort some lists of a file, and write `restart: always` out. A service that one of them has made keeps
@@ -23,8 +24,7 @@ export function keepEquivalents(spec: ServiceSpec, present: ServiceSpec): void {
     present.EndpointSpec?.Ports,
     (port) => `${port.PublishedPort}:${port.TargetPort}/${port.Protocol}`,
   )
-  const isDefault = policy?.Condition === 'any' && policy.Delay === undefined && !policy.MaxAttempts && !policy.Window
-  if (!task.RestartPolicy && isDefault) task.RestartPolicy = policy
+  if (!task.RestartPolicy && policy && hasDefaultPolicy(present)) task.RestartPolicy = policy
 }
 
 /** A migration writes the ports that Docker has chosen into the spec, while the file still leaves them open. */

@@ -2,7 +2,9 @@ import { parsePathKind } from '#compose/path-kinds.js'
 import { listSome } from '#base/list-some.js'
 import type { PreStart, Service } from '#compose/specification.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
+import { withoutRefusals } from './compose-rule/refusals.js'
 import { isShared } from './extension.js'
+import { unusedMountOptions, unusedObjectOptions } from './ignored-details.js'
 import { bridgeOptions } from './networks-and-data.js'
 import type { StackFile } from './load.js'
 import { nodeNetworks } from './names.js'
@@ -26,7 +28,7 @@ const meaningless: Partial<Record<Key, string>> = {
   provider: 'a swarm has no providers: name the service outside of the stack in the environment',
   pull_refresh_after: 'use pull_policy, such as daily or every_12h',
   storage_opt: "nodes do not limit a container's own files: put them on a tmpfs mount with a size",
-  use_api_socket: "mount the node's socket, and place the service on managers with a constraint",
+  use_api_socket: 'mount /var/run/skep.sock at /var/run/docker.sock',
   volume_driver: 'name the driver in the top-level volumes',
 }
 /** Docker's clients name these on a line of their own. */
@@ -70,6 +72,8 @@ export function ignoredOptions(
       unusedSettings(service).filter(([option]) => !deployed.has(key) || !harmless.has(option)),
     ),
     ...Object.entries(file.networks ?? {}).flatMap(([name, network]) => bridgeOptions(name, network)),
+    ...unusedMountOptions(file, hasDefaults),
+    ...unusedObjectOptions(file),
     ...conflicts,
     ...(file.jobs
       ? [['jobs', 'a swarm starts only those with a schedule: use a service with deploy.mode: replicated-job'] as const]
@@ -106,23 +110,19 @@ export function ignoredOptions(
 }
 
 /** A stack with the defaults has a file that was written for Compose, so only what makes a difference is named. */
-function adjustToDefaults(reasons: Map<string, string>, { services, localBinds }: StackFile): void {
-  const all = Object.values(services)
+function adjustToDefaults(reasons: Map<string, string>, file: StackFile): void {
+  const all = Object.values(file.services)
+  for (const [option, reason] of withoutRefusals(file).ignored) reasons.set(option, reason)
   // It tells the defaults that a service gets requests.
   reasons.delete('expose')
   // It is Compose's default, and the network is the same without it.
   reasons.delete('networks.driver: bridge')
-  // The paths of a project become images and volumes, which need no new label.
-  const relabelled = all.flatMap(({ volumes = [] }) =>
-    volumes.filter(({ type, bind }) => type === 'bind' && bind?.selinux !== undefined),
-  )
-  if (relabelled.every(({ source = '' }) => localBinds.has(source))) reasons.delete('volumes.bind.selinux')
   if (all.some(({ entrypoint, command }) => entrypoint?.length === 0 && !command?.length))
     reasons.set('entrypoint: []', "the image's entrypoint still runs, unless the service has a command")
 }
 
 function unusedSettings(service: Service): Ignored[] {
-  const { networks = {}, volumes = [], volumes_from: others = [], ports = [], network_mode: mode } = service
+  const { networks = {}, volumes_from: others = [], ports = [], network_mode: mode } = service
   const keys = Object.keys(service) as Key[]
   // The network with the highest priority gets the service's MAC address.
   const isApplied = (key: string): boolean => key === 'priority' && service.mac_address !== undefined
@@ -157,7 +157,6 @@ function unusedSettings(service: Service): Ignored[] {
           : [[`pre_start.${key}`, 'the job has the settings of its service']],
       ),
     ),
-    ...volumes.flatMap(({ bind }) => (bind?.selinux === undefined ? [] : [['volumes.bind.selinux', ''] as const])),
     ...ports.flatMap(({ app_protocol: protocol }) =>
       protocol === undefined ? [] : [['ports.app_protocol', ''] as const],
     ),

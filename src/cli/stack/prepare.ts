@@ -6,6 +6,8 @@ import type { Context } from '../context.js'
 import { StackBuilds, type BuildOptions } from './builds.js'
 import { withImageNames } from './built-images.js'
 import { confirmPublicPorts, warnOfPendingPorts } from '../options/private-ports.js'
+import { applyComposeMeaning } from './compose-rule/meaning.js'
+import { allowEmptyData, withoutRefusals } from './compose-rule/refusals.js'
 import { withEmptyEntrypoints } from './defaults.js'
 import { keepEquivalents } from './equivalents.js'
 import { dropIgnoredByDocker } from './ignored-by-docker.js'
@@ -47,6 +49,8 @@ export interface ImageOptions extends ResolveOptions {
 export interface PreparedStack {
   project?: ReplacedProject
   stack: string
+  /** The file with the mounts that its paths have become. */
+  file: StackFile
   secrets: StackData
   configs: StackData
   networks: StackNetworks
@@ -58,6 +62,8 @@ export interface PreparedStack {
   paths: PathPlan
   /** Absent unless a path is shipped. */
   shipment?: Shipment | undefined
+  /** Sentences for the plan, besides those of `paths`. */
+  notes: string[]
 }
 
 /**
@@ -71,7 +77,10 @@ export async function prepareStack(
   options: ImageOptions,
   builds = new StackBuilds(context, stack),
 ): Promise<PreparedStack> {
-  const named = withImageNames(options.hasDefaults ? withEmptyEntrypoints(written) : written, stack)
+  const named = withImageNames(
+    options.hasDefaults ? withEmptyEntrypoints(withoutRefusals(written).file) : written,
+    stack,
+  )
   const services = Object.entries(named.services)
   const asWritten = convertFile(named, stack)
   const project = await options.findProject?.()
@@ -117,6 +126,11 @@ export async function prepareStack(
     ),
   )
   const targets = specs.map((spec): Target => ({ spec, present: there.get(spec.Name ?? ''), unpinned: [] }))
+  const notes = [...(shipment?.notes ?? [])]
+  if (options.hasDefaults) {
+    notes.push(...(await applyComposeMeaning(context, stack, kept.file, targets)))
+    for (const data of [objects.secrets, objects.configs]) allowEmptyData(data)
+  }
   for (const target of targets) keepUnwritten(context, target)
   await warnOfPendingPorts(context, specs)
   const unnamed = new Set(
@@ -124,7 +138,7 @@ export async function prepareStack(
   )
   await settleImages(context, targets, { builds, unnamed, replaces: project !== undefined }, options)
   const leftOut = [...there.keys()].filter((name) => !names.includes(name))
-  return { stack, ...objects, targets, leftOut, paths, shipment, ...(project && { project }) }
+  return { stack, file, ...objects, targets, leftOut, paths, shipment, notes, ...(project && { project }) }
 }
 
 function convertFile(

@@ -52,7 +52,7 @@ function volumesOf(
 function tmpfsMount(text: string): Mount {
   const [target = '', options = ''] = text.split(':')
   const size = /(?:^|,)size=([^,]+)/.exec(options)?.[1]
-  if (size === undefined) return { Type: 'tmpfs', Target: target }
+  if (size === undefined || size.endsWith('%')) return { Type: 'tmpfs', Target: target }
   const bytes = parseBytes(size)
   if (bytes === undefined) throw invalid(`invalid size of tmpfs ${text}: write it as 64m`)
   return { Type: 'tmpfs', Target: target, TmpfsOptions: { SizeBytes: bytes } }

@@ -11,7 +11,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { hostname, tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { PassThrough, type Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
@@ -69,15 +69,25 @@ describe("the paths of a stack's project", () => {
     more?: object
     answer?: string
     checkoutRoot?: string
+    host?: string
+    /** The host name of the daemon's machine. */
+    server?: string
   }
 
   /** `volumes` are the mounts of the service web, or of several services. */
-  async function place(volumes: string[] | Record<string, string[]>, { more, answer, checkoutRoot }: Options = {}) {
+  async function place(volumes: string[] | Record<string, string[]>, options: Options = {}) {
+    const { more, answer, checkoutRoot, host = 'tcp://server', server = 'server' } = options
     const byService = Object.entries(Array.isArray(volumes) ? { web: volumes } : volumes)
     const services = Object.fromEntries(byService.map(([key, mounts]) => [key, { image: 'web', volumes: mounts }]))
     write(['compose.yml', JSON.stringify({ services, ...more })])
     const loaded = await loadStackFile([at('compose.yml')], {
-      ...{ cwd: folder, home: join(top, 'home'), environment: { PWD: folder }, interpolate: true, resolvePaths: true },
+      ...{
+        cwd: folder,
+        home: join(top, 'home'),
+        environment: { PWD: folder, HOME: join(top, 'home') },
+        interpolate: true,
+        resolvePaths: true,
+      },
       stdin: assert.fail,
       onMissing: assert.fail,
     })
@@ -85,9 +95,9 @@ describe("the paths of a stack's project", () => {
     const [stdin, stdout] = [Object.assign(new PassThrough(), { isTTY }), Object.assign(new PassThrough(), { isTTY })]
     stdin.write(`${answer}\n`)
     const stacks = { listData: async () => data, fillVolume: (_a: string, _b: object, tar: Readable) => onFill(tar) }
-    const api = { stacks, tasks: { list: async () => tasks } }
+    const api = { stacks, tasks: { list: async () => tasks }, system: { info: async () => ({ Name: server }) } }
     const [clock, { signal }] = [new JumpingClock(), new AbortController()]
-    const context = { api, stdin, stdout, stderr: stdout, environment, clock, signal } as unknown as Context
+    const context = { api, host, stdin, stdout, stderr: stdout, environment, clock, signal } as unknown as Context
     const around = { stack: 'shop', mayAsk: true, listPresent: async () => present }
     const { file, decided } = await placePaths(context, { ...loaded, ...(checkoutRoot && { checkoutRoot }) }, around)
     const scope = { stack: 'shop', services: file.services, volumes: new Map(Object.entries(file.volumes ?? {})) }
@@ -117,6 +127,31 @@ describe("the paths of a stack's project", () => {
     { ID: 'web', Spec: { Name: 'shop_web', TaskTemplate: { ContainerSpec: { Mounts } } } },
   ]
 
+  describe('in a home directory', () => {
+    const both = ['~/media:/a', '${HOME}/books:/b']
+    const host = 'unix:///run/skep.sock'
+
+    it('are in the home of the user on the server', async () => {
+      environment['HOME'] = join(top, 'home')
+      assert.deepEqual(await mounts(both, { host }), ['/root/media', '/root/books'])
+      const own = [join(top, 'home/media'), join(top, 'home/books')]
+      assert.deepEqual(await mounts(both, { host, server: hostname() }), own)
+      write(['bin/ssh', '#!/bin/sh\nfor last; do :; done\n[ "$1" = -G ] || HOME=/home/ann sh -c "$last"\n'])
+      chmodSync(at('bin/ssh'), 0o755)
+      environment['PATH'] = `${at('bin')}:${process.env['PATH']}`
+      assert.deepEqual(await mounts(both, { host: 'ssh://ann@server' }), ['/home/ann/media', '/home/ann/books'])
+    })
+
+    it('stay where a service has them, unless it has never started', async () => {
+      environment['HOME'] = join(top, 'home')
+      const first = await place(both, { host, server: hostname() })
+      first.deploy()
+      assert.deepEqual(await mounts([...both, '~/media/new:/c']), [...first.mounts, join(top, 'home/media/new')])
+      tasks = [{ Status: { State: 'rejected' } }]
+      assert.deepEqual(await mounts(both), ['/root/media', '/root/books'])
+    })
+  })
+
   describe('in a first deployment', () => {
     it('ships what is in git, and makes volumes of directories that are missing, ignored or only kept', async () => {
       track(
@@ -143,7 +178,7 @@ describe("the paths of a stack's project", () => {
         './app.sqlite3:/n': 'shop_app.sqlite3-000000/app.sqlite3',
         './acme.json:/o': 'shop_acme.json-000000/acme.json',
         '${PWD}/pwd:/p': 'shop_pwd',
-        '~/media:/q': join(top, 'home/media'),
+        '~/media:/q': '/root/media',
         [`${at('absolute')}:/r`]: at('absolute'),
       }
       const withoutDigest = (name: string): string => name.replace(/-[\da-f]{6}\b/, '-DIGEST')

@@ -76,7 +76,7 @@ describe('the keys of a Compose file', () => {
         resolveImage: 'never',
         withRegistryAuth: false,
       })
-      asked = JSON.stringify(prepared)
+      asked = JSON.stringify({ ...prepared, file: undefined })
       const said = ignoredOptions(loaded, impliedNames(loaded.services))
       return { asked, said }
     } catch (thrown) {
@@ -95,6 +95,23 @@ describe('the keys of a Compose file', () => {
     for (const source of ['./data', 'data']) assert.equal(await warnOf(source, true), '')
     assert.equal(await warnOf('/srv/data', true), 'Ignoring unsupported options: volumes.bind.selinux')
     assert.match((await warnOf('./data', false)) ?? '', /networks\.driver: bridge, volumes\.bind\.selinux/)
+  })
+
+  it('get a warning where another key keeps them from having an effect', async () => {
+    const text = `{services: {web: {image: a, tmpfs: ["/run:exec"], volumes: ["data:/a:rshared", "~/b:/b:Z",
+      {type: bind, source: /c, target: /c, volume: {nocopy: true}, tmpfs: {size: 1m}},
+      {type: volume, target: /d, volume: {labels: {a: b}}}]}},
+      volumes: {data: {external: true, labels: {a: b}}}, networks: {default: {external: true, internal: true}},
+      secrets: {key: {content: a, driver_opts: {a: b}}}}`
+    const options = { cwd: folder, home: '/root', environment: {}, interpolate: true, resolvePaths: true }
+    const file = await loadStackFile(['-'], { ...options, stdin: async () => text, onMissing: () => undefined })
+    const listNamed = (hasDefaults: boolean): string[] =>
+      /options: (.*)/.exec(ignoredOptions(file, { conflicts: [] }, true, new Map(), hasDefaults))?.[1]?.split(', ') ??
+      []
+    const ofMounts = ['bind.propagation', 'bind.selinux', 'data.labels', 'tmpfs.size', 'volume.labels', 'volume.nocopy']
+    const named = ['networks.default.internal', 'secrets.key.driver_opts', ...ofMounts.map((one) => `volumes.${one}`)]
+    assert.deepEqual(listNamed(true), named)
+    assert.deepEqual(listNamed(false), [...named, 'tmpfs options'].sort())
   })
 
   it('all have an effect on a stack, or a warning', async () => {

@@ -17,6 +17,8 @@ import { isSettingsDirectory } from './file-names.js'
 import { viewCheckout, viewGit, type GitState, type GitView } from './git-view.js'
 import { readPathSetting, settingText } from './path-setting.js'
 import { PathVolumes, volumeBelow } from './path-volumes.js'
+import { wasAlwaysRejected } from './rejected-service.js'
+import { findServerHome, rootHome } from './server-home.js'
 import { isWithin, writtenPath, type BoundPath, type Decision, type ProjectPath } from './project-path.js'
 
 export interface PathSurroundings {
@@ -95,6 +97,7 @@ class Decider {
   private readonly open: OpenPath[] = []
   private readonly mistakes: string[] = []
   private readonly volumes: PathVolumes
+  private serverHome: Promise<string> | undefined
 
   constructor(
     private readonly context: Context,
@@ -115,7 +118,7 @@ class Decider {
       if (!(this.around.mayAsk && stdin.isTTY && stdout.isTTY)) return void this.open.push(open)
       verdict = { kind: await askForKind(this.context, open), reason: 'your answer' }
     }
-    const result = 'mistake' in verdict ? verdict : this.complete({ ...path, ...verdict }, before)
+    const result = 'mistake' in verdict ? verdict : await this.complete({ ...path, ...verdict }, before)
     if ('mistake' in result)
       this.mistakes.push(`${path.mounts[0]?.service} mounts ${path.written}, which ${result.mistake}`)
     else this.paths.push(result)
@@ -130,15 +133,10 @@ class Decider {
   /** A bind of the client's own path, for which every task was rejected, has no data. */
   private async findBefore(path: BoundPath): Promise<DeployedPath | undefined> {
     const before = this.facts.deployed.find(path)
-    if (before?.kind !== 'host' || !before.isUndecided || !before.serviceId || before.source !== path.path)
-      return before
+    if (before?.kind !== 'host' || !before.serviceId || before.source !== path.path) return before
+    if (!before.isUndecided && !isInHome(path)) return before
     if (this.facts.data.Directories.some(({ Path }) => Path === before.source)) return before
-    const tasks = await this.context.api.tasks.list({ service: [before.serviceId] })
-    const states = tasks.map(({ Status }) => Status?.State ?? 'new')
-    const hasRun = states.some((state) => ['running', 'complete', 'failed', 'orphaned'].includes(state))
-    return states.includes('rejected') && !hasRun && !tasks.some(({ Status }) => Status?.ContainerStatus?.ContainerID)
-      ? undefined
-      : before
+    return (await wasAlwaysRejected(this.context, before.serviceId)) ? undefined : before
   }
 
   /** The data of a removed service is not in use, so x-paths may overrule what it was. */
@@ -187,7 +185,7 @@ class Decider {
   }
 
   /** Adds the volume or the host's path. */
-  private complete(path: ProjectPath, before: DeployedPath | undefined): ProjectPath | Mistake {
+  private async complete(path: ProjectPath, before: DeployedPath | undefined): Promise<ProjectPath | Mistake> {
     const former =
       before?.kind === 'volume'
         ? `the volume ${before.volume.name}`
@@ -219,16 +217,26 @@ class Decider {
     return { ...path, volume: known ?? this.volumes.nameNew(path) }
   }
 
-  private withHostPath(path: ProjectPath, before: DeployedPath | undefined): ProjectPath | Mistake {
-    const above = this.findAbove(path)
+  private async withHostPath(path: ProjectPath, before: DeployedPath | undefined): Promise<ProjectPath | Mistake> {
+    const above = isInHome(path)
+      ? this.paths.findLast((one) => isInHome(one) && isWithin(path.real, one.real))
+      : this.findAbove(path)
     const known =
       (before?.kind === 'host' ? before.source : this.facts.deployed.findLeftDirectory(path, this.facts.data)) ??
       (above?.hostPath && posix.join(above.hostPath, withSlashes(relative(above.real, path.real))))
+    if (!known && isInHome(path)) {
+      // Nobody logs in for a followed commit.
+      this.serverHome ??=
+        this.file.checkoutRoot === undefined ? findServerHome(this.context) : Promise.resolve(rootHome)
+      return { ...path, hostPath: posix.resolve(await this.serverHome, `./${withSlashes(path.written.slice(1))}`) }
+    }
     if (!known && this.file.checkoutRoot !== undefined && isWithin(path.path, this.file.checkoutRoot))
       return { mistake: 'is to stay a path of the node, where the repository is not: write the absolute path' }
     return { ...path, hostPath: known ?? path.path }
   }
 }
+
+const isInHome = ({ place, written }: BoundPath): boolean => place === 'host' && written.startsWith('~')
 
 /** Whether a bind may give way to shipped files. A host's own copy of any other directory may have what no clone has. */
 function isOnlyRead({ found, mounts }: BoundPath, state: GitState): boolean {

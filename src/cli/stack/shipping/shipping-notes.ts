@@ -1,6 +1,5 @@
 import { posix } from 'node:path'
 import { listSome } from '#base/list-some.js'
-import type { ChangePlanJson } from '#model/stacks/change-plan.js'
 import { shownPathOf, type ShippedTree } from './shipped-tree.js'
 
 /** Editors, desktops and interpreters leave these behind, and no service misses them. */
@@ -29,10 +28,6 @@ export function describeGaps(tree: ShippedTree, isCovered: (below: string) => bo
         `Links that leave ${tree.written} are shipped without their targets: ${paths}. Unless the container has a target, replace the link with a copy`,
     ),
   ]
-}
-
-export function withShippingNotes(plan: ChangePlanJson, notes: readonly string[] = []): ChangePlanJson {
-  return notes.length === 0 ? plan : { ...plan, Notes: [...(plan.Notes ?? []), ...notes] }
 }
 
 /** Whether each use of a shipped directory has a further mount at a path below it. */

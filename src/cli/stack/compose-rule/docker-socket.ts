@@ -1,0 +1,35 @@
+import { engineSocketPath, isDockerSocket } from '#model/hosts/engine-socket.js'
+import type { Context } from '../../context.js'
+import type { StackFile } from '../load.js'
+import { readPathSetting, settingText } from '../paths/path-setting.js'
+import { wasAlwaysRejected } from '../paths/rejected-service.js'
+import type { Target } from '../settle-images.js'
+
+/**
+ * A program that asks for Docker's socket wants the engine that runs it. The spec names skep's socket, so a deployer needs
+ * the grant for that. A service that has run with Docker's keeps it. Returns sentences for the plan.
+ */
+export async function redirectDockerSocket(
+  context: Context,
+  file: StackFile,
+  { spec, present }: Pick<Target, 'spec' | 'present'>,
+): Promise<string[]> {
+  const had = present?.Spec?.TaskTemplate?.ContainerSpec?.Mounts ?? []
+  const notes: string[] = []
+  for (const mount of spec.TaskTemplate?.ContainerSpec?.Mounts ?? []) {
+    const { Type: type, Source: source = '', Target: target } = mount
+    if (type !== 'bind' || !isDockerSocket(source) || readPathSetting(file).get(source) === 'host') continue
+    if (had.some(({ Source }) => Source === source) && !(await wasAlwaysRejected(context, present?.ID ?? ''))) {
+      notes.push(
+        `${spec.Name} keeps its bind of ${source}. To be sure of skep's socket, write ${engineSocketPath} as the mount's source`,
+      )
+      continue
+    }
+    mount.Source = engineSocketPath
+    if (!had.some(({ Source, Target }) => Source === engineSocketPath && Target === target))
+      notes.push(
+        `${spec.Name} gets skep's socket in place of ${source}, and with it full control of its node. For Docker's own, set "${settingText(source, 'host')}"`,
+      )
+  }
+  return notes
+}
