@@ -17,6 +17,7 @@ import { scheduleLabel } from '#model/jobs/job-runs.js'
 import type { TemplateNode } from '#model/services/task-template-values.js'
 import { preStartJobName } from '#model/settings/own-labels.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { isAnonymousName } from '#model/stacks/takeover.js'
 import type { Task } from '#model/task.js'
 import { containerName, containerSpec, TaskLabel } from './container-spec.js'
 import { TaskError } from './controller.js'
@@ -58,9 +59,16 @@ export class DefaultVolumes {
       if (anonymous && readWrite && this.deps.volumes.isPlainFolder(name)) names.set(path, nameFor(task, path))
     await this.slots.run(slotOf(task), async () => {
       await this.giveNames(task, names, own)
-      // After an interruption, a volume may have its name here, but not in the spec.
-      for (const { name, destination: path } of own.record.mounts)
-        if (name === nameFor(task, path)) await this.follow(own, path, name)
+      const last = findNewest(this.listContainersOfSlot(task).filter(hasRun))
+      for (const { name = '', anonymous, readWrite, destination: path } of own.record.mounts) {
+        // A stack that has replaced a project mounts the project's anonymous volumes by their names.
+        const isInherited = namesOthers && !anonymous && readWrite && isAnonymousName(name)
+        if (name !== nameFor(task, path) && !isInherited) continue
+        // An older release has run the last task.
+        if (last && mountAt(last, path)?.name === name && !(await this.deps.volumes.ofImages.isKnown(name)))
+          await this.learn(last, path, name)
+        await this.follow(own, path, name)
+      }
     })
   }
 
@@ -112,10 +120,7 @@ export class DefaultVolumes {
       log.info('gave an anonymous volume its name', { container: last.id, path, volume: name })
     }
     if (volumes.has(from) || !volumes.has(name)) return
-    // The next image has to know which files are from this one.
-    await this.follow(last, path, name).catch((err: unknown) =>
-      log.warn('cannot compare a volume with its image', { volume: name, err }),
-    )
+    await this.learn(last, path, name)
     await this.remount(from, name)
   }
 
@@ -132,6 +137,13 @@ export class DefaultVolumes {
         if (engine.all().includes(container)) await engine.context.store.save(container)
       })
     }
+  }
+
+  /** The next image has to know which files are from this container's. */
+  private async learn(container: Container, path: string, name: string): Promise<void> {
+    await this.follow(container, path, name).catch((err: unknown) =>
+      this.deps.log.warn('cannot compare a volume with its image', { volume: name, err }),
+    )
   }
 
   private async follow(container: Container, path: string, name: string): Promise<void> {

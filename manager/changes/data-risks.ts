@@ -1,9 +1,20 @@
 /* Finds the steps of a plan that put data at stake, so that a person has to agree to them. */
 import { isDatabaseDirectory } from '#model/data/data-writer.js'
+import { isDefaultVolume, isUnnamedVolume } from '#model/data/default-volumes.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
-import { dataOf, isOnNode, isSystemPath, keepsData, type DataUser, type TaskData } from '#model/data/task-data.js'
-import type { Service } from '#model/service.js'
+import {
+  cleanPath,
+  dataOf,
+  isOnNode,
+  isSystemPath,
+  keepsData,
+  type DataUser,
+  type TaskData,
+} from '#model/data/task-data.js'
+import { runsAtLeast } from '#model/release.js'
+import type { Service, ServiceSpec } from '#model/service.js'
 import { volumeProtectionsOf } from '#model/settings/lost.js'
+import { composeRuleSince } from '#model/stacks/stack-defaults.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 import { volumeRisksOf } from '../control/volume-warnings.js'
@@ -21,7 +32,7 @@ export function removalRisksData(before: ReadTx, after: ReadTx, service: Service
   const stack = service.spec.labels[stackLabel]
   const staying = (stack === undefined ? [] : membersOf(after, stack, 'service'))
     .filter(({ spec }) => keepsData(spec))
-    .flatMap((one) => before.tasksByService(one.id).filter((task) => isLive(task) && !losesData(task, one)))
+    .flatMap((one) => before.tasksByService(one.id).filter((task) => isLive(task) && !losesData(after, task, one)))
   const tasks = before.tasksByService(service.id).filter(({ nodeId }) => nodeId !== '')
   const isLeft = (data: TaskData, nodeId: string | undefined): boolean =>
     !(data.kind === 'path' && isSystemPath(data.source)) &&
@@ -40,7 +51,7 @@ export function updateRisksData(after: ReadTx, old: Service, { service, stopped,
     stopped.some((task) =>
       writtenBy(task).some((data) => isOnNode(data) && !isWrittenOn(task.nodeId, data, staying)),
     ) ||
-    replaced.flat().some((task) => losesData(task, service)) ||
+    replaced.flat().some((task) => losesData(after, task, service)) ||
     volumeRisksOf(after, service).length > 0
   )
 }
@@ -55,7 +66,7 @@ function isWrittenOn(nodeId: string | undefined, data: TaskData, tasks: readonly
 const isAnonymousDatabase = ({ kind, target }: TaskData): boolean => kind === 'anonymous' && isDatabaseDirectory(target)
 
 export function warnOfAnonymousDatabases(service: Service): string[] {
-  return (keepsData(service.spec) ? writtenBy(volumeUserOf(service, 1)) : [])
+  return (keepsData(service.spec) && !service.spec.defaults ? writtenBy(volumeUserOf(service, 1)) : [])
     .filter(isAnonymousDatabase)
     .map(
       ({ target }) =>
@@ -63,10 +74,20 @@ export function warnOfAnonymousDatabases(service: Service): string[] {
     )
 }
 
-function losesData(task: Task, service: Service): boolean {
+function losesData(tx: ReadTx, task: Task, service: Service): boolean {
   const next = dataOf(volumeUserOf(service, task.slot))
   return writtenBy(task).some((old) => {
+    if (old.source === '' && isHandedOn(tx, task, service.spec, old.target)) return false
     if (old.kind === 'anonymous') return isAnonymousDatabase(old)
     return old.kind !== 'path' && !next.some((one) => isSameData(one, old) && one.target === old.target)
   })
+}
+
+/** Whether the task's volume without a name becomes a default volume of the next task. */
+function isHandedOn(tx: ReadTx, { nodeId }: Task, spec: ServiceSpec, path: string): boolean {
+  const node = tx.get('node', nodeId)
+  if (!spec.defaults || !keepsData(spec) || !node || !runsAtLeast(node, composeRuleSince)) return false
+  const mount = spec.task.container?.mounts.find(({ target }) => cleanPath(target) === path)
+  if (!mount) return spec.defaults.image?.volumes.map(cleanPath).includes(path) === true
+  return isDefaultVolume(spec.name, mount) || isUnnamedVolume(mount)
 }

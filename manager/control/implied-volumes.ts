@@ -1,6 +1,7 @@
 import type { ServiceSpec } from '#model/service.js'
 import type { ChangeDeps } from './deps.js'
 import { withInheritedVolumes } from './inherited-volumes.js'
+import { withVolumesFrom } from '../specs/defaults/volumes-from.js'
 import { withDefaultVolumes } from '../specs/defaults/volumes.js'
 
 /** Adds the volumes that a stack's file does not name. Inherited ones come first, because they already have data. */
@@ -11,5 +12,10 @@ export async function withImpliedVolumes(
 ): Promise<ServiceSpec[]> {
   const inherited = await withInheritedVolumes(deps, specs)
   const view = deps.store.view()
-  return inherited.map((spec) => withDefaultVolumes(view, spec, getsDefaults))
+  const name = (spec: ServiceSpec): ServiceSpec => withDefaultVolumes(view, spec, getsDefaults)
+  const findOwner = (service: string): ServiceSpec | undefined => {
+    const sent = inherited.find((spec) => spec.name === service)
+    return sent ? name(sent) : view.byName('service', service)?.spec
+  }
+  return inherited.map((spec) => name(withVolumesFrom(view, spec, findOwner)))
 }

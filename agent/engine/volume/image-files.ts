@@ -85,7 +85,7 @@ export async function followImage(folder: string, source: string | undefined, im
 }
 
 const identify = (entry: Entry): string => entry.join('\0')
-const recordPathOf = (folder: string): string => join(dirname(folder), imageFilesRecord)
+export const recordPathOf = (folder: string): string => join(dirname(folder), imageFilesRecord)
 const pathIn = (root: string, path: string): Buffer =>
   Buffer.concat([Buffer.from(`${root}/`), Buffer.from(path, 'latin1')])
 

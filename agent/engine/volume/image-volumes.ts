@@ -1,9 +1,18 @@
-import { hasFollowed, type FollowResult } from './image-files.js'
+import { access } from 'node:fs/promises'
+import { hasFollowed, recordPathOf, type FollowResult } from './image-files.js'
 import type { VolumeContentsDeps } from './volume-contents.js'
 
 /** The plain volumes whose files follow their container's image: see `image-files.ts`. */
 export class ImageVolumes {
   constructor(private readonly deps: Pick<VolumeContentsDeps, 'recordOf' | 'change' | 'folderOf' | 'files'>) {}
+
+  /** Whether it was ever compared with an image. */
+  async isKnown(name: string): Promise<boolean> {
+    return access(recordPathOf(this.deps.folderOf(name))).then(
+      () => true,
+      () => false,
+    )
+  }
 
   async needsToFollow(name: string, imageId: string): Promise<boolean> {
     return this.deps.recordOf(name) !== undefined && !(await hasFollowed(this.deps.folderOf(name), imageId))

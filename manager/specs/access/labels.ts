@@ -1,5 +1,6 @@
 import { own } from '#base/own.js'
 import { sharedNetworkLabel } from '#model/containers/shared-namespaces.js'
+import { volumesFromLabel } from '#model/data/default-volumes.js'
 import { httpLabel, httpRoutesOf } from '#model/http/http-route.js'
 import type { Carrier } from '#model/settings/setting.js'
 import { findSetting } from '#model/settings/settings.js'
@@ -66,7 +67,7 @@ export function labelsOn(carrier?: Carrier): Rule<Record<string, string>> {
       // It marks the mounts that a stack has inherited from its project.
       if (label === projectLabel && carrier === 'volume' && text === context.stack) return []
       // They only lead later deployments to mounts, which have their own rules.
-      if (label === projectPathsLabel || label === replacedPathLabel) return []
+      if ([projectPathsLabel, replacedPathLabel, volumesFromLabel].includes(label)) return []
       if (!reserved.test(label) || label === buildInputsLabel || label === sharedNetworkLabel) return []
       const setting = findSetting(label)
       if (setting && setting.on !== carrier) return `the label ${setting.label} belongs on a ${setting.on}`

@@ -48,10 +48,13 @@ export function adoptVolumes(tx: WriteTx, service: Service): boolean {
   const isCurrent = (task: TaskSpec): boolean => paths.length > 0 && taskSpecsEqual(spec.task, task)
   // A task of another version would be replaced if its spec differed from the service's, so it cannot wait.
   const isOfOtherVersion = (task: Task): number => Number(task.specVersion !== service.specVersion)
-  const changed = tasks.filter((task) => isCurrent(task.spec) || hasUnnamedVolumes(task))
+  const changed = tasks.flatMap((task) => {
+    const next = nameIn(task.spec, isCurrent(task.spec) ? paths : listPaths(task))
+    return next === task.spec ? [] : { ...task, spec: next }
+  })
   for (const task of changed.sort((a, b) => isOfOtherVersion(b) - isOfOtherVersion(a)).slice(0, tasksMax))
-    tx.update('task', { ...task, spec: nameIn(task.spec, isCurrent(task.spec) ? paths : listPaths(task)) })
-  if (taskSpecsEqual(spec.task, named)) return true
+    tx.update('task', task)
+  if (named === spec.task) return true
 
   for (const entry of entriesOf(tx, stack, 'service', spec.name))
     if (entry.service && isCurrent(entry.service.task))

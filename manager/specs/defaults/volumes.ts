@@ -14,15 +14,19 @@ import { stackMountPrefix } from '#model/data/directory-location.js'
 import { cleanPath, findUncoveredPaths, keepsData } from '#model/data/task-data.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { volumePolicyLabel } from '#model/data/volume-policy.js'
+import { NodeState, type Node } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { UpdateOrder, type ServiceSpec, type TaskSpec } from '#model/service.js'
 import type { ImageTraits } from '#model/services/defaults-record.js'
+import { composeRuleSince } from '#model/stacks/stack-defaults.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { hasDefaults } from '../../stacks/rules/defaults.js'
 import type { ReadTx } from '../../store/store.js'
 
 const pastMountsMax = 500
 
+const isOlder = (node: Node): boolean => node.status.state !== NodeState.down && !runsAtLeast(node, composeRuleSince)
 const mountsOf = ({ task }: ServiceSpec): readonly MountSpec[] => task.container?.mounts ?? []
 const targetsOf = (mounts: readonly MountSpec[]): string[] => mounts.map(({ target }) => cleanPath(target))
 
@@ -40,6 +44,9 @@ export function withDefaultVolumes(tx: ReadTx, spec: ServiceSpec, getsDefaults =
   const wanted = new Set([...listUnnamedPaths(spec.task), ...(image?.volumes.map(cleanPath) ?? named)])
   // Another order of the mounts would replace the tasks.
   const kept = named.filter((path) => wanted.delete(path))
+  // An older node would keep the first image's code in the volume for good.
+  const unnamed = listUnnamedPaths(spec.task).filter((path) => wanted.has(path))
+  if (unnamed.length > 0 && tx.list('node').some(isOlder)) for (const path of unnamed) wanted.delete(path)
   const added = [...wanted].sort().filter((path) => !present || !awaitsAdoption(present, spec, path))
   const task = withVolumesAt(spec.task, stack, [...kept, ...added], (path) => chooseVolumeName(tx, spec, path, earlier))
   return task === spec.task ? spec : { ...spec, task }

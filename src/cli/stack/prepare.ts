@@ -29,6 +29,7 @@ import { settleImages, type ResolveOptions, type Target } from './settle-images.
 import { shipPaths, type Shipment } from './shipping/ship-paths.js'
 import { keepInherited } from './takeover/inherited.js'
 import type { ReplacedProject } from './takeover/project.js'
+import { withSharedDefaultVolumes } from './volumes-from.js'
 
 export interface ImageOptions extends ResolveOptions {
   /** Set to build the images first. */
@@ -78,7 +79,9 @@ export async function prepareStack(
   builds = new StackBuilds(context, stack),
 ): Promise<PreparedStack> {
   const named = withImageNames(
-    options.hasDefaults ? withEmptyEntrypoints(withoutRefusals(written).file) : written,
+    options.hasDefaults
+      ? withSharedDefaultVolumes(withEmptyEntrypoints(withoutRefusals(written).file), stack)
+      : written,
     stack,
   )
   const services = Object.entries(named.services)

@@ -11,6 +11,9 @@ import { cleanPath } from './task-data.js'
 /** The slot in the name that all replicas of a service mount. */
 export const eachSlot = '{{.Task.Slot}}'
 
+/** On a service with `volumes_from`: the keys of the services whose default volumes it mounts, such as `app,files:ro`. */
+export const volumesFromLabel = 'skep.volumes-from'
+
 /** With the name of a service and a slot, a copy of the stack can still keep the volume's name. */
 const pathLengthMax = 64
 
@@ -62,7 +65,15 @@ export function withVolumesAt(
   const { container } = task
   if (!container || paths.length === 0) return task
   const mounts = [...container.mounts]
-  for (const path of paths) {
+  const files = [
+    ...container.secrets.map(({ file }) =>
+      file?.name.startsWith('/') ? file.name : `/run/secrets/${file?.name ?? ''}`,
+    ),
+    ...container.configs.map(({ file }) => file?.name ?? ''),
+  ]
+  // An image may declare any path, but a mount cannot be at all of them.
+  const taken = new Set(['/', ...files.map(cleanPath)])
+  for (const path of paths.filter((one) => !taken.has(one) && !one.includes('{{'))) {
     const index = mounts.findIndex(({ target }) => cleanPath(target) === path)
     const written = mounts[index]
     if (written && !isUnnamedVolume(written)) continue
@@ -70,7 +81,8 @@ export function withVolumesAt(
     const VolumeOptions = { ...json.VolumeOptions, Labels: { ...json.VolumeOptions?.Labels, [stackLabel]: stack } }
     mounts[written ? index : mounts.length] = mountSpec.fromJson({ ...json, Source: nameOf(path), VolumeOptions }, '')
   }
-  return { ...task, container: { ...container, mounts } }
+  const isSame = mounts.every((mount, at) => mount === container.mounts[at])
+  return isSame ? task : { ...task, container: { ...container, mounts } }
 }
 
 /** The paths at which the spec asks for a volume without a name. */

@@ -1,5 +1,6 @@
 import type { DeclaredLabel } from './setting.js'
 import { sharedNetworkLabel } from '../containers/shared-namespaces.js'
+import { volumesFromLabel } from '../data/default-volumes.js'
 import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../data/kept-volume.js'
 import { backedUpWithLabel, backupSeriesLabel } from '../data/volume-backup.js'
 import { chosenPortsLabel, dockerNodeIdLabel, holderLabel, ignoreKeysLabel } from '../hosts/migration.js'
@@ -71,6 +72,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
   own(buildInputsLabel, 'service', '0.4.0', 'a digest of what its image was built from, in a stack that follows git'),
   own(projectPathsLabel, 'service', '0.5.0', "which of its mounts stand for the project's paths"),
   own(sharedNetworkLabel, 'service', '0.6.0', 'other services join its network'),
+  own(volumesFromLabel, 'service', '0.6.0', 'the services in its `volumes_from`'),
   own(dockerIdLabel, 'container', '0.4.0', 'its ID in Docker before a [migration](migration.md)'),
   own(
     holderLabel,

@@ -143,6 +143,32 @@ describe('the default volumes of a stack', () => {
     assert.deepEqual(listVolumes(), ['shop_app-data'])
   })
 
+  it("are shared through volumes_from, but not at the price of an unchanged service's task", async () => {
+    const services = { app: { image: 'app:1' }, web: { image: 'plain:1', volumes_from: ['app:ro'] } }
+    await deploy(services)
+    const before = listTasks('web').map(({ id }) => id)
+    await turnOn()
+    for (let round = 0; round < 2; round++) await deploy(services)
+    assert.deepEqual([listTasks('web').map(({ id }) => id), listVolumes('web')], [before, []])
+
+    const owner = { image: 'app:1', volumes: ['/public'] }
+    const user = { image: 'app:1', volumes_from: ['owner:ro'], deploy: { replicas: 2 } }
+    await deploy({ owner, user, next: { image: 'plain:1', volumes_from: ['user'] } })
+    const shared = ['shop_owner.public.1', 'shop_owner.data.1']
+    assert.deepEqual(['owner', 'user', 'next'].map(listVolumes), [shared, [...shared, ...shared], shared])
+    assert.ok(
+      findService('next').spec.task.container?.mounts.every(({ readOnly, volume }) => readOnly && volume?.noCopy),
+    )
+  })
+
+  it('leave out the paths at which no volume can be mounted', async () => {
+    addImage('odd:1', '/', '/{{x}}', '/data')
+    manager.agent.container.data = { imageVolumes: ['/{{x}}'], directoryMounts: [] }
+    await turnOn()
+    await deploy({ app: { image: 'odd:1' } })
+    assert.deepEqual(listVolumes(), ['shop_app.data.1'])
+  })
+
   describe('if the image cannot be read', () => {
     const app = { image: 'late:1' }
     beforeEach(async () => {

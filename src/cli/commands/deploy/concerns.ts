@@ -11,7 +11,7 @@ export function listDataConcerns(plan: ChangePlanJson): string[] {
   const concerns = listConcerns(plan, true)
   if (concerns.length === 0) return []
   const removesService = plan.Changes.some((one) => one.RisksData && one.Kind === 'service' && one.Action === 'remove')
-  const kept = removesService ? ' Named volumes are kept, but anonymous ones are deleted.' : ''
+  const kept = removesService ? ' Named and default volumes are kept.' : ''
   return [`This deployment ${concerns.join(', and ')}.${kept}`]
 }
 

@@ -39,7 +39,7 @@ export function keepInherited(spec: ServiceSpec, { TaskTemplate: before }: Servi
       if (stack === undefined || !isAnonymousName(volume)) return []
       if (spec.TaskTemplate?.ContainerSpec?.Mounts?.some(({ Source }) => Source === volume)) return []
       if ((spec.Mode?.Replicated?.Replicas ?? 1) > 1)
-        return `The tasks of ${spec.Name} start with an empty ${target}, because replicas cannot keep anonymous volumes. Its data so far stays in the volume ${volume}`
+        return `The tasks of ${spec.Name} start with an empty ${target}, because only a single replica inherits anonymous volumes. Its data so far stays in the volume ${volume}`
       if (inheritVolume(spec, stack, volume, target)) return []
       return `${spec.Name} gets another mount at ${target}. Its data so far stays in the volume ${volume}: to go on with it, give the file's volume that name`
     },

@@ -113,7 +113,7 @@ function inheritData(
       const isAnonymous = type === 'volume' && isAnonymousName(volume)
       if (isAnonymous && !isSingle)
         notes.push(
-          `The tasks of ${key} start with an empty ${target}, because replicas cannot keep anonymous volumes. The data of ${container} stays in the volume ${volume} until a prune`,
+          `The tasks of ${key} start with an empty ${target}, because only a single replica inherits anonymous volumes. The data of ${container} stays in the volume ${volume} until a prune`,
         )
       else if (isAnonymous && inheritVolume(spec, stack, volume, target))
         notes.push(`${key} keeps its anonymous volume at ${target}, also in later deployments. Its name is ${volume}`)
