@@ -9,6 +9,7 @@ import type { ServiceSpec } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
 import { defaultMonitorMs } from '#model/services/lasting.js'
 import { openRolloutOf } from '#model/services/rollout-record.js'
+import { isStartingSlowly } from '#model/services/slow-start.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task } from '#model/task.js'
 import type { ChangeDeps } from '../control/deps.js'
@@ -18,8 +19,11 @@ import type { ReadTx, WriteTx } from '../store/store.js'
 import { giveUpTasks, isOverdue, stopMaxMs } from './undo-late-tasks.js'
 import { listWriters, type Writer } from './undo-writers.js'
 
-/** `in-use`: a task of the failed version runs. Redis, for one, writes its new format only when it stops. */
-export type DataVerdict = WritesVerdict | 'in-use'
+/**
+ * - `in-use`: a task of the failed version runs. Redis, for one, writes its new format only when it stops.
+ * - `starting`: such a task has not become ready, and may be migrating the data.
+ */
+export type DataVerdict = WritesVerdict | 'in-use' | 'starting'
 
 /** A task that has just started may be about to fail too. Its trial is over by then. */
 const endWaitMaxMs = defaultMonitorMs
@@ -70,7 +74,8 @@ export class DataEvidence {
   private async gather(spec: ServiceSpec): Promise<DataVerdict> {
     const writers = await this.endOverdue(spec, await this.waitForEnds(spec, endWaitMaxMs))
     if (!writers) return 'unknown'
-    if (writers.some(({ task }) => isActive(task))) return 'in-use'
+    const active = writers.filter(({ task }) => isActive(task))
+    if (active.length > 0) return active.every(({ task }) => isStartingSlowly(task)) ? 'starting' : 'in-use'
     const ended = writers.filter(({ task }) => hasRun(task))
     const verdict = await this.askNodes(ended)
     if (verdict === 'unchanged')

@@ -31,6 +31,7 @@ const dataReasons: Record<DataVerdict, string | undefined> = {
   unchanged: undefined,
   changed: 'has data that has changed since the failed version started',
   'in-use': 'has volumes that the new version is using',
+  starting: 'is still starting, and keeps running because it may be migrating its data',
   unknown: 'has volumes, and the failed version may have changed their data',
 }
 

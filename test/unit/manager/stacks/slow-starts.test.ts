@@ -97,7 +97,10 @@ describe('a task that is slow to start', () => {
     await shop.deploy({ services: [db('slow')] })
     await shop.passMinutes(12)
     assert.deepEqual([shop.outcomes(), shop.slowStates()], [['1 deploy completed', '2 deploy failed'], oneStarts])
-    assert.equal(findFailedDeployment(shop.store.view(), 'shop')?.rollback, 'none')
+    assert.match(findFailedDeployment(shop.store.view(), 'shop')?.reason ?? '', /^shop_db is still starting, and keeps/)
+    await shop.finish()
+    await shop.deploy({ services: [db('slow')] })
+    assert.deepEqual([shop.slowStates(), findFailedDeployment(shop.store.view(), 'shop')], [[[TaskState.running, true]], undefined])
   })
 
   it('gives way to a rollback by hand', async () => {
