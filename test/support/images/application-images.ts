@@ -18,9 +18,9 @@ type Files = NonNullable<ImageRecipe['files']>
 /** scripts/fetch-application-images.sh describes its contents. */
 const unpacked = join(repositoryRoot, '.cache/application-images')
 
-export function skipWithoutApplicationImages(context: Mocha.Context): void {
-  // The demo unpacks only the images of the shop.
-  if (!existsSync(join(unpacked, 'wordpress')))
+/** The demo unpacks only the images of the shop, so the default is another. */
+export function skipWithoutApplicationImages(context: Mocha.Context, needed = 'wordpress'): void {
+  if (!existsSync(join(unpacked, needed)))
     skipWithout(context, '.cache/application-images', 'run scripts/setup.sh --long')
 }
 
@@ -35,7 +35,7 @@ export const demoImages: readonly (() => ImageRecipe)[] = [
   () => redis(readUnpacked('redis')),
 ]
 
-function readUnpacked(name: string): Files {
+export function readUnpacked(name: string): Files {
   const directory = join(unpacked, name)
   const files: Files = {}
   for (const path of readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort()) {
