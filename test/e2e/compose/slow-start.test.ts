@@ -1,0 +1,103 @@
+import { strict as assert } from 'node:assert'
+import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { LabHost } from '../../lab/lab-host.js'
+import type { Lab } from '../../lab/lab.js'
+import { skepProgram } from '../../lab/skep-in-process.js'
+import { initSwarm, printLogs, startLab } from '../../lab/swarm.js'
+import { followAdvice } from '../../support/advice.js'
+import { eventually } from '../../support/eventually.js'
+
+const serving = 'echo one >/data/index.html; echo listening; exec httpd -f -h /data'
+const migrating = 'echo two >/data/index.html; for i in $$(seq 9999); do echo step $$i; sleep 1; done'
+const patiently = { timeoutMs: 120_000, everyMs: 500 }
+
+describe('a slow start in a stack with data', function () {
+  this.bail(true)
+  this.timeout(300_000)
+  let lab: Lab
+  let host: LabHost
+
+  /** Returns the words that deploy the version. */
+  function writeVersion(script: string, more: object = {}): string[] {
+    const app = {
+      image: 'busybox',
+      command: ['sh', '-c', script],
+      stop_signal: 'SIGKILL',
+      volumes: ['data:/data'],
+      ports: ['8000:80'],
+      healthcheck: { test: 'test ! -e /data/sick && wget -qO- 127.0.0.1', interval: '2s', retries: 1 },
+      ...more,
+    }
+    const path = join(host.folder, 'compose.yml')
+    writeFileSync(path, JSON.stringify({ services: { app }, volumes: { data: {} } }))
+    return ['deploy', '--yes', '-f', path, 'shop']
+  }
+  const waitForSite = (): Promise<unknown> =>
+    eventually(
+      'the site answers',
+      async () => (await host.http(`http://${host.ipv4}:8000/`)).body === 'one\n',
+      patiently,
+    )
+
+  before(async () => {
+    lab = await startLab(1)
+    host = lab.host(1)
+    await initSwarm(host, '--advertise-addr', host.address)
+    await host.skep(...writeVersion(serving))
+  })
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await printLogs(lab)
+  })
+  after(() => lab?.close())
+
+  it('shows its log as it comes, and after Ctrl-C a command that goes back while it still starts', async () => {
+    const command = host.spawn(process.execPath, [
+      skepProgram,
+      '-H',
+      `unix://${host.socketPath}`,
+      ...writeVersion(migrating),
+    ])
+    const closed = once(command, 'close')
+    let output = ''
+    for (const stream of [command.stdout, command.stderr])
+      stream?.on('data', (data: Buffer) => (output += data.toString()))
+    try {
+      await eventually('the log follows', () => /go back now[^]*^shop_app \| step 14$/m.test(output), patiently)
+    } finally {
+      command.kill('SIGINT')
+    }
+    assert.deepEqual(await closed, [130, null], output)
+    const parting = output.slice(output.indexOf('Operation continuing'))
+    await followAdvice(host, parting, 'slow-starts.ts: stack rollback --to', { add: ['--detach=false'] })
+    await waitForSite()
+  })
+
+  it('says nothing with --quiet until the timeout, and then also how to take the data back', async () => {
+    const words = writeVersion(`touch /data/half; ${migrating}`, { pre_start: [{ command: 'true' }] })
+    const { code, stdout, stderr } = await host.trySkep(...words, '--quiet', '--timeout', '30s')
+    assert.equal(code, 124, stdout + stderr)
+    assert.doesNotMatch(stdout + stderr, /step \d/)
+    await followAdvice(host, stderr, 'revision-snapshot.ts: stack rollback --data --to', { add: ['--yes'] })
+    await waitForSite()
+    assert.doesNotMatch(await host.skep('service', 'exec', 'shop_app', 'ls', '/data'), /half/)
+  })
+
+  it('fails after the time that the file sets, and goes back if the data is unchanged', async () => {
+    const words = writeVersion('echo stuck; sleep 1d', { deploy: { update_config: { monitor: '3s' } } })
+    const { code, stderr } = await host.trySkep(...words)
+    assert.equal(code, 1, stderr)
+    assert.match(stderr, /app failed its health check\.[^]*its log:\n {2}stuck\nStack shop was rolled back/)
+    await waitForSite()
+  })
+
+  it('serves although it never becomes healthy outside a deployment, and is a problem with the end of its log', async () => {
+    await host.skep('service', 'exec', 'shop_app', 'touch', '/data/sick')
+    const problem = /PROBLEM +shop_app is down\. A task on \S+ failed its health check\.\n +\| listening\n/
+    const isReported = async (): Promise<boolean> => problem.test((await host.trySkep('status')).stdout)
+    await eventually('status has the problem', isReported, { ...patiently, everyMs: 5_000 })
+    await waitForSite()
+    assert.match(await host.skep('service', 'ps', '--filter', 'desired-state=running', 'shop_app'), /Starting/)
+  })
+})
