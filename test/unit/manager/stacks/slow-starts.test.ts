@@ -100,7 +100,10 @@ describe('a task that is slow to start', () => {
     assert.match(findFailedDeployment(shop.store.view(), 'shop')?.reason ?? '', /^shop_db is still starting, and keeps/)
     await shop.finish()
     await shop.deploy({ services: [db('slow')] })
-    assert.deepEqual([shop.slowStates(), findFailedDeployment(shop.store.view(), 'shop')], [[[TaskState.running, true]], undefined])
+    assert.deepEqual(
+      [shop.slowStates(), findFailedDeployment(shop.store.view(), 'shop')],
+      [[[TaskState.running, true]], undefined],
+    )
   })
 
   it('gives way to a rollback by hand', async () => {
