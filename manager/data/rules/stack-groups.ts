@@ -25,8 +25,7 @@ export class StackGroups {
   of(task: Pick<VolumeUser, 'serviceId'>): TaskGroup | undefined {
     const service = this.serviceOf(task)
     if (!service) return undefined
-    const find = (): Map<string, TaskGroup> =>
-      findGroups(this.servicesBeside(service), (one, target) => isShare(this.tx, one, target))
+    const find = (): Map<string, TaskGroup> => readGroups(this.tx, this.servicesBeside(service))
     return getOrCreate(this.groups, service.spec.labels[stackLabel] ?? '', find).get(service.id)
   }
 
@@ -40,6 +39,34 @@ export class StackGroups {
     const stack = spec.labels[stackLabel] ?? ''
     return getOrCreate(this.services, stack, () => this.tx.servicesInStack(stack).filter((one) => one.spec.defaults))
   }
+}
+
+interface KnownGroups {
+  services: readonly Service[]
+  /** The answers of `isShare` that the groups rest on. */
+  answers: { service: Service; target: string; wasShare: boolean }[]
+  groups: Map<string, TaskGroup>
+}
+
+/** Loops ask for each task with a new view. The key is the stack's first service, and stored objects never change. */
+const knownGroups = new WeakMap<Service, KnownGroups>()
+
+function readGroups(tx: ReadTx, services: readonly Service[]): Map<string, TaskGroup> {
+  const [first] = services
+  const known = first && knownGroups.get(first)
+  const isCurrent =
+    known?.services.length === services.length &&
+    known.services.every((service, at) => service === services[at]) &&
+    known.answers.every(({ service, target, wasShare }) => isShare(tx, service, target) === wasShare)
+  if (known && isCurrent) return known.groups
+  const answers: KnownGroups['answers'] = []
+  const groups = findGroups(services, (service, target) => {
+    const wasShare = isShare(tx, service, target)
+    answers.push({ service, target, wasShare })
+    return wasShare
+  })
+  if (first) knownGroups.set(first, { services, answers, groups })
+  return groups
 }
 
 /** The service for which a job runs a hook or a user's command. Any other service stands for itself. */

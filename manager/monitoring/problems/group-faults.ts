@@ -83,8 +83,6 @@ function judgeTie(homes: VolumeHomes, tie: Tie): Fault[] {
   const fault = { subject: serviceSubject(user), key: `${kind} ${source} ${owner.spec.name}` }
   if (kind === 'directory') {
     if (!writesStateIn(first, source)) return []
-    // Two writers find each other, and one fault is enough.
-    if (owner.spec.name > name && writesStateIn(away, source)) return []
     return [
       {
         ...fault,

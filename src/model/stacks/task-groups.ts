@@ -129,11 +129,15 @@ function tieByDirectories<S extends Member>(
       .map((bind) => ({ ...bind, service })),
   )
   const isInside = (path: string, directory: string): boolean => `${path}/`.startsWith(`${directory}/`)
+  const tiedPaths = new Set<string>()
   return binds
     .filter(({ service, target, readOnly }) => !readOnly && !isShare(service, target))
     .flatMap(({ service: owner, path, target }) => {
-      const overlapping = binds.filter((other) => isInside(other.path, path) || isInside(path, other.path))
-      const users = new Set(overlapping.map(({ service }) => service))
+      // The first writer of a path has tied all the others.
+      const others = tiedPaths.has(path) ? [] : binds
+      tiedPaths.add(path)
+      const overlapping = others.filter((other) => isInside(other.path, path) || isInside(path, other.path))
+      const users = new Set([owner, ...overlapping.map(({ service }) => service)])
       // Replicas need not see each other's logs and sockets.
       if (!hasReplicas(owner) || !mayHoldState({ place: path, target })) users.delete(owner)
       return [...users].map((user): Tie<S> => ({ kind: 'directory', source: path, owner, user }))
