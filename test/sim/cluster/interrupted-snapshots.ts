@@ -51,12 +51,13 @@ export async function keepsOneMomentAtEveryStep(
   }
 }
 
-function specOf(name: string, image: string): ServiceSpec {
+function specOf(name: string, image: string, constraint: string): ServiceSpec {
   const mounts = [mountSpec.fromJson({ Type: 'volume', Source: `shop_${name}`, Target: '/data' }, '')]
   return serviceSpec(`shop_${name}`, {
     task: taskSpec({
       container: containerSpec({ image, mounts, stopGracePeriodNs: 5e8 }),
       networks: [{ target: 'shop_default', aliases: [], addresses: [], driverOptions: {} }],
+      placement: { constraints: [constraint], preferences: [], maxReplicas: 0, platforms: [] },
     }),
     update: { ...defaultUpdateConfig, monitorNs: 5e8 },
   })
@@ -78,7 +79,11 @@ class Shop {
 
   async deploy(killAtStep = Infinity): Promise<void> {
     this.images = { present: `app:${++this.versionCount}`, former: this.images.present }
-    const services = names.map((name) => specOf(name, this.images.present))
+    // Without constraints, all data would be on one host.
+    const first = this.cluster.hosts[0]?.name
+    const services = names.map((name, at) =>
+      specOf(name, this.images.present, `node.id${at === 0 ? '==' : '!='}${first}`),
+    )
     const request = {
       ...emptyChangeRequest(),
       stack: 'shop',

@@ -224,6 +224,19 @@ describe('the restore of a stack', () => {
     )
   })
 
+  it('keeps a project together on another host', async () => {
+    await using world = await World.create(3)
+    const services = [...shopOf(1), specOf('shop_queue', 'queue:1', ['shop_jobs'])]
+    await world.deploy(services, { defaults: true })
+    world.write('monday')
+    await world.backUp()
+    const home = world.nodeOf('shop_db')
+    await world.setDown(home)
+    assert.equal(await world.restore(), 'done')
+    const nodes = new Set(services.map(({ name }) => world.nodeOf(name)))
+    assert.deepEqual([nodes.size, nodes.has(home)], [1, false])
+  })
+
   it("does not wait for another stack's service that has the same path on its own host", async () => {
     const on = (stack: string, host: string) =>
       specOf(`${stack}_db`, 'db', ['/srv/db'], constrained(`node.hostname==${host}`))

@@ -1,10 +1,13 @@
 import type { BackupJobKind } from '#model/backups/backup-jobs.js'
 import type { ServiceSpec } from '#model/service.js'
-import { admin, specOf, World } from './world.js'
+import { admin, specOf, withTask, World } from './world.js'
 
+const on = (node: string) => withTask({ Placement: { Constraints: [`node.id==${node}`] } })
+
+/** A stack with data on two nodes. */
 export const shopOf = (version: number): ServiceSpec[] => [
-  specOf('shop_db', `db:${version}`, ['shop_data']),
-  specOf('shop_files', `files:${version}`, ['/srv/files']),
+  specOf('shop_db', `db:${version}`, ['shop_data'], on('n1')),
+  specOf('shop_files', `files:${version}`, ['/srv/files'], on('n2')),
 ]
 
 /** Deploys as `skep deploy` does, waits for the verdict and for any automatic rollback, and then writes the word. */

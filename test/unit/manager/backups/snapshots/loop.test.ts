@@ -5,12 +5,18 @@ import { createLatch } from '#base/latch.js'
 import { dropSnapshot, startSnapshot } from '#manager/backups/rules/snapshots.js'
 import { snapshotKeptForMs } from '#model/backups/stack-snapshot.js'
 import type { NodeId } from '#model/ids.js'
+import type { ServiceSpec } from '#model/service.js'
 import { member } from '../../stacks/fixture.js'
 import { startWorld, withData } from './world.js'
 
-/** The two services land on different nodes. */
-const startSpread = () => startWorld([withData('db', 'db:1'), withData('web', 'web:1')])
-const upgrade = { services: [withData('db', 'db:2')] }
+function withDataOn(nodeId: string, name: string, image: string): ServiceSpec {
+  const spec = withData(name, image)
+  const placement = { constraints: [`node.id==${nodeId}`], preferences: [], maxReplicas: 0, platforms: [] }
+  return { ...spec, task: { ...spec.task, placement } }
+}
+
+const startSpread = () => startWorld([withDataOn('n1', 'db', 'db:1'), withDataOn('n2', 'web', 'web:1')])
+const upgrade = { services: [withDataOn('n1', 'db', 'db:2')] }
 
 describe("the leader's loop for snapshots", () => {
   it('thaws no node before all have frozen', async () => {
