@@ -38,11 +38,13 @@ export async function findPresentVolumes(
   const view = deps.store.view()
   const searches = services.flatMap((service) => searchFor(view, service) ?? [])
   const own = searches.map(({ nodes, volumes }) => ({ nodes, names: volumes.map(({ volume }) => volume) }))
-  const found = await askForVolumes(deps, [...own, ...others])
+  const { found, shares } = await askForVolumes(deps, [...own, ...others])
   const present = searches.flatMap(({ service: { id: serviceId, spec }, nodes, volumes }) =>
     volumes.flatMap(({ volume, slot }) => {
       const [node, second] = nodes.filter((one) => found.get(one)?.has(volume))
-      if (!node || second) return []
+      // Replicas need not wait for their first task to learn that they may spread.
+      const isShare = shares.has(volume) && replicasShareData(spec)
+      if (!node || (second && !isShare)) return []
       return {
         id: volumeLocationId(volume, spec.name),
         volume,
@@ -51,7 +53,7 @@ export async function findPresentVolumes(
         slot,
         nodeId: node.id,
         nodeName: nodeName(node),
-        kind: 'unchecked' as const,
+        kind: isShare ? ('mounted' as const) : ('unchecked' as const),
       }
     }),
   )
@@ -66,8 +68,11 @@ interface VolumeSearch {
 /** The volumes that each node has, among those that it was asked for. Nodes that did not answer are left out. */
 export type VolumesByNode = ReadonlyMap<Node, ReadonlySet<string>>
 
-/** Each node gets one question. */
-async function askForVolumes(deps: AskDeps, searches: readonly VolumeSearch[]): Promise<VolumesByNode> {
+/** Each node gets one question. `shares` are the volumes that no node has on its own disk, and some node has mounted. */
+async function askForVolumes(
+  deps: AskDeps,
+  searches: readonly VolumeSearch[],
+): Promise<{ found: VolumesByNode; shares: Set<string> }> {
   const namesByNode = new Map<Node, Set<string>>()
   for (const { nodes, names } of searches) {
     for (const node of nodes.filter((one) => canAnswer(one, quickVolumeKinds))) {
@@ -77,12 +82,14 @@ async function askForVolumes(deps: AskDeps, searches: readonly VolumeSearch[]): 
     }
   }
   const found = new Map<Node, Set<string>>()
+  const seen = { local: new Set<string>(), mounted: new Set<string>(), missing: new Set<string>() }
   const findOn = async ([node, names]: [Node, Set<string>]): Promise<void> => {
     const kinds = await askVolumeKinds(deps, node, [...names])
+    for (const [at, name] of [...names].entries()) seen[kinds[at] ?? 'missing'].add(name)
     if (kinds.length === names.size) found.set(node, new Set([...names].filter((_, at) => kinds[at] !== 'missing')))
   }
   await Promise.all([...namesByNode].map(findOn))
-  return found
+  return { found, shares: new Set([...seen.mounted].filter((name) => !seen.local.has(name))) }
 }
 
 /** The unknown volumes of a new service, and the nodes to ask for them. */

@@ -2,17 +2,18 @@ import { getOrCreate } from '#base/get-or-create.js'
 import { mayHoldState } from '#model/data/data-writer.js'
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
+import { isBeforeSwitch } from '#model/data/volume-move.js'
 import type { Service } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { addressesWatcher, isSingleOfProject, replicasShareData, watchesContainers } from '#model/stacks/task-groups.js'
 import { isPlaced, isWanted, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import type { VolumeHomes } from '../data/rules/volume-homes.js'
+import { lastMoveFrom, type VolumeHomes } from '../data/rules/volume-homes.js'
 
 /** Where a service or one of its slots is, or was last. */
 export interface Whereabouts {
   nodeId: string
-  /** `task`: a task is there and should stay. `data`: it has written there. `history`: a task was there. */
+  /** `task`: a task is there and should stay. `data`: its data is there, or on its way. `history`: a task was there. */
   heldBy: 'task' | 'data' | 'history'
 }
 
@@ -66,6 +67,8 @@ export class ProjectNodes {
     const user = volumeUserOf(service, 1)
     const ofTasks = findWhereabouts(service, this.homes.view.tasksByService(service.id))
     const [home] = this.homes.of(user)
+    const move = home && lastMoveFrom(this.homes.view, home.nodeId, home.volume)
+    if (move && isBeforeSwitch(move) && move.cause === 'drain') return { nodeId: move.targetId, heldBy: 'data' }
     if (home) return { nodeId: home.nodeId, heldBy: 'data' }
     const directory = ofTasks ? undefined : this.homes.directoryOf(user)
     return ofTasks ?? (directory && { nodeId: directory.nodeId, heldBy: 'history' })

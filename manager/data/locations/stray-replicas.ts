@@ -37,7 +37,7 @@ export function recordStrays(
     if (stray) {
       if (stray.nodeId === home?.nodeId) tx.remove('volumeLocation', id)
       else if (stray.serviceId !== serviceId) tx.update('volumeLocation', { ...stray, serviceId })
-    } else if (home && node && hasReplicas) {
+    } else if (home && home.kind !== 'mounted' && node && hasReplicas) {
       if (isFirstRecord ? node.id === home.nodeId : !runsAwayFrom(tx, home, task)) continue
       const place = { slot: task.slot, nodeId: node.id, nodeName: nodeName(node), kind: 'unchecked' as const }
       tx.create('volumeLocation', { id, volume, serviceId, serviceName: spec.name, ...place })

@@ -3,6 +3,8 @@ import type { NodeId } from '#model/ids.js'
 import { Availability, diskFaultOf, hasFailedDisk, nodeName, NodeState, type Node } from '#model/node.js'
 import { isOpenProblem, problemId } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { isSingleOfProject, mayJoinGroup } from '#model/stacks/task-groups.js'
 import type { Task } from '#model/task.js'
 import { explainClaim } from '../../backups/rules/restore-gates.js'
 import { GroupPlacer, notActive } from './group-placer.js'
@@ -47,6 +49,8 @@ function lacksRsync(tx: ReadTx, id: string): boolean {
 export class MovePlanner {
   readonly groups: VolumeGroup[]
   private readonly placer: GroupPlacer
+  /** The node to which the first volumes of each project go, by stack. */
+  private readonly projectTargets = new Map<string, string>()
 
   /** `moveId`: a stored move that is checked again, and so is not in its own way. */
   constructor(
@@ -86,7 +90,16 @@ export class MovePlanner {
 
   /** The move to the node that the scheduler would choose, but a member of a cluster rather stays away than shares a host. */
   chooseDrainTarget(group: VolumeGroup, excludedIds: readonly string[] = []): PlannedMove {
-    return this.chooseTargetAmong(group, this.excluding(excludedIds, notActive), 'drain')
+    const exclude = this.excluding(excludedIds, notActive)
+    const spec = group.slots.find(({ service }) => mayJoinGroup(service.spec))?.service.spec
+    const stack = spec && (isSingleOfProject(spec) || group.slots.length > 1) ? spec.labels[stackLabel] : undefined
+    const chosenId = stack === undefined ? undefined : this.projectTargets.get(stack)
+    const onlyChosen: Exclusion = (node) => exclude(node) ?? (node.id === chosenId ? undefined : tried)
+    const beside = chosenId === undefined ? undefined : this.chooseTargetAmong(group, onlyChosen, 'drain')
+    if (beside?.problem === '') return beside
+    const planned = this.chooseTargetAmong(group, exclude, 'drain')
+    if (stack !== undefined && planned.problem === '') this.projectTargets.set(stack, planned.targetId)
+    return planned
   }
 
   /** `exclude` has to refuse the source. */

@@ -1,12 +1,16 @@
 import { getOrCreate } from '#base/get-or-create.js'
 import type { VolumeUser } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
 import { oneOffServiceId } from '#model/jobs/one-off.js'
 import type { Service } from '#model/service.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { findGroups, isSingleOfProject, type TaskGroup } from '#model/stacks/task-groups.js'
+import { findGroups, isSingleOfProject, type Storage, type TaskGroup } from '#model/stacks/task-groups.js'
 import type { ReadTx } from '../../store/store.js'
+
+/** So many records of a volume say whether it is a share. */
+const recordsMax = 10
 
 /** The task groups of the stacks in one view of the store. Each stack is read once, when it is first asked for. */
 export class StackGroups {
@@ -44,7 +48,7 @@ export class StackGroups {
 interface KnownGroups {
   services: readonly Service[]
   /** The answers of `isShare` that the groups rest on. */
-  answers: { service: Service; target: string; wasShare: boolean }[]
+  answers: { service: Service; storage: Storage; wasShare: boolean }[]
   groups: Map<string, TaskGroup>
 }
 
@@ -57,12 +61,12 @@ function readGroups(tx: ReadTx, services: readonly Service[]): Map<string, TaskG
   const isCurrent =
     known?.services.length === services.length &&
     known.services.every((service, at) => service === services[at]) &&
-    known.answers.every(({ service, target, wasShare }) => isShare(tx, service, target) === wasShare)
+    known.answers.every(({ service, storage, wasShare }) => isShare(tx, service, storage) === wasShare)
   if (known && isCurrent) return known.groups
   const answers: KnownGroups['answers'] = []
-  const groups = findGroups(services, (service, target) => {
-    const wasShare = isShare(tx, service, target)
-    answers.push({ service, target, wasShare })
+  const groups = findGroups(services, (service, storage) => {
+    const wasShare = isShare(tx, service, storage)
+    answers.push({ service, storage, wasShare })
     return wasShare
   })
   if (first) knownGroups.set(first, { services, answers, groups })
@@ -75,8 +79,13 @@ export function ownerOfHelper<S extends Pick<Service, 'spec'>>(tx: ReadTx, servi
   return (ownerId === undefined ? undefined : tx.get('service', ownerId)) ?? service
 }
 
-/** Only a node that has started a task knows whether a path leads to its own disk. */
-function isShare(tx: ReadTx, { id }: Service, target: string): boolean {
+/** A volume may have been created as a share. Whether a path leads to its own disk, a node says when it starts a task. */
+function isShare(tx: ReadTx, { id }: Service, storage: Storage): boolean {
+  if ('volume' in storage)
+    return tx
+      .byIdPrefix('volumeLocation', volumeLocationId(storage.volume), recordsMax)
+      .some(({ kind }) => kind === 'mounted')
+  const { target } = storage
   return tx
     .tasksByService(id)
     .some(

@@ -29,6 +29,12 @@ export interface TaskGroup<S extends Member = Service> {
   ties: Tie<S>[]
 }
 
+/** A local volume by its name, or a written directory by its path in the container. */
+export type Storage = { volume: string } | { target: string }
+
+/** Whether a service's storage is known not to be on a node's own disk. Its spec does not show that. */
+type ShareTest<S> = (service: S, storage: Storage) => boolean
+
 /** False for global services, clusters, and replicas that ask for a node each. */
 export function mayJoinGroup(spec: ServiceSpec): boolean {
   const slots = slotCountOf(spec)
@@ -49,19 +55,15 @@ export function isSingleOfProject(spec: ServiceSpec): boolean {
 
 /**
  * The groups among the services of one stack, by the id of each member. A service that is tied to nothing has none.
- * `isShare` says whether the directory that a service writes at `target` is known to be no directory of a node's own disk.
  */
-export function findGroups<S extends Member>(
-  stack: readonly S[],
-  isShare: (service: S, target: string) => boolean,
-): Map<string, TaskGroup<S>> {
+export function findGroups<S extends Member>(stack: readonly S[], isShare: ShareTest<S>): Map<string, TaskGroup<S>> {
   const services = stack.filter(({ spec }) => mayJoinGroup(spec)).sort((a, b) => (a.spec.name < b.spec.name ? -1 : 1))
   const sharing = services.filter(({ spec }) => spec.task.container?.mounts.length && replicasShareData(spec))
   const ties = [
     ...tieByNamespaces(services),
     ...tieBySockets(services),
     ...tieByDirectories(sharing, isShare),
-    ...tieByVolumes(sharing),
+    ...tieByVolumes(sharing, isShare),
   ]
   const sets = new Map<S, Set<S>>()
   for (const { owner, user } of ties) {
@@ -119,10 +121,7 @@ function tieBySockets<S extends Member>(services: readonly S[]): Tie<S>[] {
   return [...new Set([...watchers, ...watched])].map((user) => ({ kind: 'socket', source: '', owner, user }))
 }
 
-function tieByDirectories<S extends Member>(
-  services: readonly S[],
-  isShare: (service: S, target: string) => boolean,
-): Tie<S>[] {
+function tieByDirectories<S extends Member>(services: readonly S[], isShare: ShareTest<S>): Tie<S>[] {
   const binds = services.flatMap((service) =>
     boundPathsOf(volumeUserOf(service, 1))
       .filter(({ path, isPerSlot }) => path !== '/' && !isPerSlot && !isSystemPath(path))
@@ -131,7 +130,7 @@ function tieByDirectories<S extends Member>(
   const isInside = (path: string, directory: string): boolean => `${path}/`.startsWith(`${directory}/`)
   const tiedPaths = new Set<string>()
   return binds
-    .filter(({ service, target, readOnly }) => !readOnly && !isShare(service, target))
+    .filter(({ service, target, readOnly }) => !readOnly && !isShare(service, { target }))
     .flatMap(({ service: owner, path, target }) => {
       // The first writer of a path has tied all the others.
       const others = tiedPaths.has(path) ? [] : binds
@@ -144,14 +143,15 @@ function tieByDirectories<S extends Member>(
     })
 }
 
-function tieByVolumes<S extends Member>(services: readonly S[]): Tie<S>[] {
+function tieByVolumes<S extends Member>(services: readonly S[], isShare: ShareTest<S>): Tie<S>[] {
   const firstUsers = new Map<string, S>()
   return services.flatMap((user) =>
     localVolumesOf(volumeUserOf(user, 1)).flatMap(({ name, isPerSlot }): Tie<S>[] => {
       if (isPerSlot && hasReplicas(user)) return []
       const owner = firstUsers.get(name) ?? user
       firstUsers.set(name, owner)
-      return owner !== user || hasReplicas(user) ? [{ kind: 'volume', source: name, owner, user }] : []
+      const isTie = (owner !== user || hasReplicas(user)) && !isShare(user, { volume: name })
+      return isTie ? [{ kind: 'volume', source: name, owner, user }] : []
     }),
   )
 }

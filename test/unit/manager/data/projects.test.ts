@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { locationCheckerLoop } from '#manager/data/locations/location-checker.js'
+import type { VolumeKind } from '#model/data/volume-location.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
 import { formatRebootMark, rebootGraceMs, rebootLabel } from '#model/hosts/reboot.js'
 import { questions } from '#model/questions/questions.js'
@@ -10,6 +11,7 @@ import { followAdvice } from '#test/support/advice.js'
 import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
 import { networkSpec } from '#test/support/cluster/objects.js'
 import { terminalOf } from '#test/support/data/manager-terminal.js'
+import { controlFixture } from '../control/fixture.js'
 import { bindMount, volumeMount } from './paths-fixture.js'
 import { Projects, routed, socket, withImage, type File, type Part } from './project-fixture.js'
 
@@ -103,6 +105,14 @@ describe('a project on several nodes', () => {
       const second = projects.nodeOf('a', 'b', 'c', 'd')
       await projects.swarm.setAvailability(second, 'drain')
       assert.equal(new Set([first, second, projects.nodeOf('a', 'b', 'c', 'd')]).size, 3)
+    })
+
+    it('takes all its volumes and tasks to one node in a drain', async () => {
+      await projects.deploy({ ...singles, db: { mounts: [volumeMount('rows')] }, web: { mounts: uploads } })
+      const names = ['a', 'b', 'c', 'd', 'db', 'web']
+      const home = projects.nodeOf(...names)
+      await projects.swarm.setAvailability(home, 'drain')
+      assert.notEqual(projects.nodeOf(...names), home)
     })
 
     it('stays on a node that reboots', async () => {
@@ -205,6 +215,20 @@ describe('a project on several nodes', () => {
     it(`spreads replicas with ${what}`, async () => {
       await projects.deploy({ web: { ...part, count: 3 }, proxy: { mounts: [socket] }, app: routed })
       assert.deepEqual([projects.nodesOf('web').length, projects.faults], [3, []])
+    })
+
+  for (const [what, kinds, count] of [
+    ['spreads replicas whose volume was created as a share', { n1: 'mounted', n2: 'mounted', n3: 'mounted' }, 3],
+    ['starts replicas on the node that has their volume', { n3: 'local' }, 1],
+  ] as const)
+    it(what, async () => {
+      const { manager } = projects.swarm
+      const known: Record<string, VolumeKind> = kinds
+      const askNode = nodesAnswering(questions.volumeKinds, (id, names) => names.map(() => known[id] ?? 'missing'))
+      const { control } = controlFixture(Object.assign({}, manager, { cluster: manager.raft }), { askNode })
+      await control.apply(projects.request({ web: { mounts: uploads, count: 3 } }))
+      await projects.swarm.settle()
+      assert.deepEqual([projects.nodesOf('web'), projects.faults], [['n1', 'n2', 'n3'].slice(-count), []])
     })
 
   it('starts beside the proxy of another stack on its network', async () => {
