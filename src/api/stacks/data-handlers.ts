@@ -1,8 +1,8 @@
-import { invalid, StatusError } from '#base/errors.js'
+import { invalid } from '#base/errors.js'
 import { replacedPathLabel } from '#model/stacks/project-paths.js'
 import { checkStackName, stackLabel } from '#model/stacks/stack.js'
 import type { ApiDeps } from '../backends.js'
-import { forward, type WholeAnswer } from '../remote/forward.js'
+import { forward } from '../remote/forward.js'
 import type { Handler, Route } from '../route.js'
 
 export type StackDataDeps = Pick<ApiDeps, 'access' | 'copies' | 'remote' | 'swarm' | 'volumeArchives'>
@@ -31,7 +31,7 @@ export function stackDataRoutes({ access, copies, remote, swarm, volumeArchives 
       throw scope.refusal(`fill the volume ${volume}, which another stack has`)
     if (node !== undefined && !exchange.isFromManager && node !== (await swarm.info()).NodeID) {
       const own = `/skep/v1/stacks/${encodeURIComponent(stack)}/volumes/${encodeURIComponent(volume)}`
-      return forward(exchange, await remote.connectNode(node, exchange.user), { path: own, amend: explainOldNode })
+      return forward(exchange, await remote.connectNode(node, exchange.user), { path: own })
     }
     const labels = { [stackLabel]: stack, [replacedPathLabel]: path }
     await volumeArchives.copyIn({ name: volume, labels, uid }, exchange.body, exchange.signal)
@@ -42,13 +42,4 @@ export function stackDataRoutes({ access, copies, remote, swarm, volumeArchives 
     { method: 'GET', path: '/skep/v1/stacks/:name/data', handle: list },
     { method: 'PUT', path: '/skep/v1/stacks/:name/volumes/:volume', handle: fill },
   ]
-}
-
-/** The request creates its volume, so only the route itself can be missing. */
-function explainOldNode({ status, text }: WholeAnswer): string {
-  if (status !== 404) return text
-  throw new StatusError(
-    'unsupported',
-    "the volume's node runs a release before 0.5.0: upgrade it, or constrain the service to another node",
-  )
 }

@@ -1,7 +1,6 @@
 /*
  * The texts that are stored beside a failure: a task's error, the message of an update, and verdicts. Scripts match on
- * those that are Docker's. A manager of 0.4.0 finds private output by the words before it, so these have to stay while
- * such managers may be in a swarm.
+ * those that are Docker's.
  */
 import { uncapitalize } from '#base/sentence.js'
 import { hostShutDown } from '../hosts/host-shutdown.js'

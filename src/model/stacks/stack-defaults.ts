@@ -4,12 +4,9 @@ export const defaultsSince = '0.5.0'
 /** The release from which a stack with the defaults is never worse off than under Compose. */
 export const composeRuleSince = '0.6.0'
 
-/** The name of the defaults in refusals for older managers. */
-export const defaultsFeature = '"skep deploy"'
-
 /** Each of `older` is the name of a manager with its release: `h2 (0.4.0)`. */
 export function explainOlderManagers(older: readonly string[]): string {
-  return `${defaultsFeature} needs skep ${defaultsSince} on all managers: first upgrade ${older.join(', ')}`
+  return `"skep deploy" needs skep ${defaultsSince} on all managers: first upgrade ${older.join(', ')}`
 }
 
 /** Tells users what the defaults mean for a stack as a whole. */
