@@ -44,6 +44,7 @@ import { withFileIds } from '../store/resolve.js'
 import type { Steps } from '../store/steps.js'
 import type { WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
+import { noteAdoptedVolumes } from './adopted-volumes.js'
 import type { Deployment } from './deployment.js'
 import { createFirstTasks } from './first-tasks.js'
 import { keepRuns } from './kept-runs.js'
@@ -118,6 +119,7 @@ export function* writeChanges(
     ...(rollback?.notes ?? []),
     ...listSteeringNotes(tx, request),
     ...ofVolumes.notes,
+    ...(isFile ? noteAdoptedVolumes(tx.base, request.services) : []),
     ...describeLeftBehind(tx.base, tx, request),
     // A plain `stack deploy` prints what Docker's does, unless it takes over a project.
     ...(isFile && (hasDefaults(tx, stack) || request.firstTasks?.length)

@@ -229,6 +229,19 @@ describe('the default volumes of a stack', () => {
       assert.deepEqual([listIds(), listVolumes()], [before, named])
     })
 
+    it('are named in plans until those tasks are replaced', async () => {
+      const plan = (): Promise<string> => run('stack deploy --plan --resolve-image never -c - shop', { app })
+      await deploy({ app })
+      assert.equal(await plan(), 'Nothing to do.\n')
+      await setRelease(currentRelease)
+      assert.match(
+        await plan(),
+        /^Nothing to do.\nnote: .* now keep the data in \/cache of shop_app, \/data of shop_app\./,
+      )
+      await run('service update -d --force shop_app')
+      assert.doesNotMatch(await plan(), /now keep/)
+    })
+
     it('lead the next task to the node of one that has crashed', async () => {
       await deploy({ app })
       const before = listTasks()
