@@ -26,7 +26,7 @@ describe('a file that was written for Compose', function () {
     })
     const file = join(lab.folder, 'project', 'compose.yml')
     writeFileSync(file, JSON.stringify({ services: { seed, app } }))
-    return host.runSkep(['deploy', '-f', file, '--yes', 'homepage'])
+    return host.trySkep('deploy', '-f', file, '--yes', 'homepage')
   }
   const inApp = (line: string): Promise<string> => host.skep('exec', 'homepage_app.1', 'sh', '-c', line)
 
@@ -48,7 +48,7 @@ describe('a file that was written for Compose', function () {
     assert.equal(inode, String(statSync(host.socketPath).ino))
     assert.equal((await deploy(1)).code, 0)
     assert.equal(readFileSync(join(data, 'log'), 'utf8'), 'seeded\n')
-    assert.doesNotMatch((await host.runSkep(['status', 'homepage'])).stdout, /PROBLEM/)
+    assert.doesNotMatch((await host.trySkep('status', 'homepage')).stdout, /PROBLEM/)
   })
 
   it('gets no empty directory after its own has vanished', async () => {
