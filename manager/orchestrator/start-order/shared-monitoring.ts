@@ -17,7 +17,8 @@ export function sharesMonitoring({ spec }: Service, tasks: readonly Task[], depe
   if (spec.labels[stackLabel] !== other.labels[stackLabel] || monitorMsOf(other.update) !== defaultMonitorMs)
     return false
   // Without `restart`, only a task that still runs tells a worker from a script.
-  const mayRunOnce = mayEndWell(spec) && !tasks.some((task) => runsOrRestarts(task) && task.status.container)
+  const keepsRunning = tasks.some((task) => runsOrRestarts(task) && task.status.container)
+  const mayRunOnce = mayEndWell(spec) && (spec.task.restart?.condition === 'none' || !keepsRunning)
   return goesBackWithStack(spec) && goesBackWithStack(other) && !spec.before?.preStart.length && !mayRunOnce
 }
 

@@ -44,6 +44,12 @@ describe('the update of a service and of one that depends on it', () => {
     assert.equal(shop.outcomes()?.at(-1), '2 deploy completed')
   })
 
+  it('takes one period also for a worker whose file has no "restart"', async () => {
+    const restart = { ...runsOnce, condition: 'on-failure' } as const
+    await using shop = await beginUpdate({ editWeb: (spec) => ({ ...spec, task: { ...spec.task, restart } }) })
+    assert.deepEqual(shop.running('web'), ['web:2'])
+  })
+
   it('goes back for both if the first one crashes in that period', async () => {
     await using shop = await beginUpdate({})
     for (const { id } of shop.manager.running(shop.service('api').id))
