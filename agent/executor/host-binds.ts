@@ -23,9 +23,11 @@ export async function withHostBinds(task: Task, host: HostBinds | undefined): Pr
 async function resolveBind(task: Task, mount: MountSpec, host: HostBinds): Promise<MountSpec[]> {
   if (mount.type !== 'bind') return [mount]
   if (isEngineSocket(mount.source)) return [{ ...mount, source: host.ownSocket }]
-  const found = findNewPath(task, cleanPath(mount.source))
+  const path = cleanPath(mount.source)
+  // This needs no mark, which a restored service would lack.
+  if (isTimeZoneFile(path)) return (await host.exists(path)) ? [mount] : []
+  const found = findNewPath(task, path)
   if (!found || !creating) return [mount]
-  if (isTimeZoneFile(found.path)) return (await host.exists(found.path)) ? [mount] : []
   // The new directory would also bring back the one above it, empty.
   if (found.within !== '' && !(await host.exists(found.within))) return [mount]
   return [{ ...mount, bind: { ...creating, ...mount.bind, createMountpoint: true } }]

@@ -94,11 +94,11 @@ class MissingPaths {
         const { path } = use
         const mount = service.spec.task.container?.mounts.find(({ target }) => cleanPath(target) === use.target)
         if (mount?.bind?.createMountpoint) return []
+        if (service.spec.defaults && isTimeZoneFile(path) && nodes.some(knowsNewPaths))
+          return [{ kind: 'note', text: `${path} is missing on ${where}, so tasks start without that mount` }]
         const marked = mount && findNewPath(service, cleanPath(mount.source))
-        if (marked && !isMissing(marked.within) && nodes.some(knowsNewPaths)) {
-          const fate = isTimeZoneFile(path) ? 'tasks start without that mount' : 'it is created as an empty directory'
-          return [{ kind: 'note', text: `${path} is missing on ${where}, so ${fate}` }]
-        }
+        if (marked && !isMissing(marked.within) && nodes.some(knowsNewPaths))
+          return [{ kind: 'note', text: `${path} is missing on ${where}, so it is created as an empty directory` }]
         const text = `${service.spec.name} cannot start, because it binds ${path}, which none of its nodes has. ${this.advise(service, use, where)}`
         const isCertain = nodes.length === concerned.length && nodes.every(knowsNewPaths) && !this.mayAppear(path)
         return [{ kind: isCertain && this.breaks(service, use) ? 'error' : 'warning', text }]

@@ -3,7 +3,7 @@ import { groupBy } from '#base/group.js'
 import { boundPathsOf, findingOf, type BoundPath } from '#model/data/bound-paths.js'
 import { mayHoldState } from '#model/data/data-writer.js'
 import { slotCountOf, volumeUserOf, type VolumeUser } from '#model/data/local-volumes.js'
-import { findNewPath, staysNew } from '#model/data/new-paths.js'
+import { findNewPath, isTimeZoneFile, staysNew } from '#model/data/new-paths.js'
 import { askedPathsMax, type PathGap, type PathState } from '#model/data/path-gap.js'
 import { isSystemPath } from '#model/data/task-data.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
@@ -45,7 +45,8 @@ export function listPathUses(tx: ReadTx, service: Service): PathUse[] {
       if (defaults && isEngineSocket(path)) continue
       const isCreated =
         bound.isCreated || (findNewPath(service, path) !== undefined && (needsOwnNodes || staysNew(path)))
-      getOrCreate(uses, path, () => ({ ...bound, isCreated, user }))
+      const isOptional = defaults !== undefined && isTimeZoneFile(path)
+      getOrCreate(uses, path, () => ({ ...bound, isCreated: isCreated || isOptional, user }))
     }
   return [...uses.values()].slice(0, askedPathsMax)
 }

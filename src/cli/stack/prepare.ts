@@ -131,7 +131,7 @@ export async function prepareStack(
   const targets = specs.map((spec): Target => ({ spec, present: there.get(spec.Name ?? ''), unpinned: [] }))
   const notes = [...(shipment?.notes ?? [])]
   if (options.hasDefaults) {
-    notes.push(...(await applyComposeMeaning(context, stack, kept.file, targets)))
+    notes.push(...(await applyComposeMeaning(context, { stack, isCopy: options.isCopy ?? false }, kept.file, targets)))
     for (const data of [objects.secrets, objects.configs]) allowEmptyData(data)
   }
   for (const target of targets) keepUnwritten(context, target)

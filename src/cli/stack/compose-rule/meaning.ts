@@ -12,7 +12,7 @@ import { passTmpfsOptions } from './tmpfs.js'
 /** Changes the specs where Compose and Swarm read a file differently. Returns sentences for the plan. */
 export async function applyComposeMeaning(
   context: Context,
-  stack: string,
+  { stack, isCopy }: { stack: string; isCopy: boolean },
   file: StackFile,
   targets: readonly Target[],
 ): Promise<string[]> {
@@ -26,7 +26,8 @@ export async function applyComposeMeaning(
     notes.push(
       ...quoteBraces(spec, present?.Spec),
       ...passTmpfsOptions(spec, service, present?.Spec),
-      ...(await redirectDockerSocket(context, file, { spec, present })),
+      // A sealed copy gets no socket.
+      ...(isCopy ? [] : await redirectDockerSocket(context, file, { spec, present })),
     )
   }
   return notes

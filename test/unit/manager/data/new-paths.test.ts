@@ -71,8 +71,10 @@ describe('a missing path of a host in a stack with the defaults', () => {
   })
 
   it('is created, left out or left missing on the node', async () => {
-    const paths = { '/srv/new': '', '/mnt/disk/new': '/mnt/disk', '/etc/timezone': '' }
-    const mounts = [...Object.keys(paths), '/srv/old', '/var/run/skep.sock'].map((source) => bindMount(source))
+    const paths = { '/srv/new': '', '/mnt/disk/new': '/mnt/disk' }
+    const mounts = [...Object.keys(paths), '/srv/old', '/etc/timezone', '/var/run/skep.sock'].map((source) =>
+      bindMount(source),
+    )
     const newPaths = { paths: Object.entries(paths).map(([path, within]) => ({ path, within })) }
     const host = { ownSocket: '/run/user/7/skep.sock', exists: async () => false }
     const { spec } = await withHostBinds(taskOf('t1', { hasDefaults: true, newPaths }, { mounts }), host)
