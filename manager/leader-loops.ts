@@ -22,6 +22,7 @@ import { backupLoop } from './data/backups/backup-loop.js'
 import { forgottenCopiesLoop } from './data/copies/forgotten-copies.js'
 import { protectionRecorderLoop } from './data/copies/protection-recorder.js'
 import { volumeLoop } from './data/csi/volume-loop.js'
+import { leftFilesLoop } from './data/left-files-loop.js'
 import { directoryRecorderLoop } from './data/locations/directory-recorder.js'
 import { locationCheckerLoop } from './data/locations/location-checker.js'
 import { locationRecorderLoop } from './data/locations/location-recorder.js'
@@ -186,6 +187,7 @@ export function leaderLoops({
     oneOffLoop(orchestration),
     scheduleLoop(orchestration),
     balanceLoop(orchestration),
+    leftFilesLoop(asking),
     sleepLoop({ ...asking, waitForNodes }),
     autoscaleLoop({ ...orchestration, usage }),
     canaryLoop({ ...orchestration, requests: usage.requests }),

@@ -463,7 +463,7 @@ export class ContainerController implements Controller {
   }
 
   private async startOnce(id: string): Promise<void> {
-    await ignoreErrors(['notModified'], this.deps.engine.start(id))
+    await ignoreErrors(['notModified'], this.deps.engine.start(id, { filesFrom: this.task.filesFrom }))
     this.wasUp = true
   }
 

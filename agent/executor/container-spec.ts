@@ -21,6 +21,7 @@ import type { Driver } from '#model/object.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import { gpuResource, type GenericResource, type ResourceRequirements } from '#model/services/resources.js'
 import { readinessOf } from '#model/services/readiness.js'
+import { hostnameLabel } from '#model/services/replica-hostname.js'
 import { awaitedLabel, mayBeAwaited } from '#model/services/sleep.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
@@ -111,6 +112,8 @@ function taskLabels(task: Task, node: TemplateNode): Record<string, string> {
   return {
     // The engine knows no services, and would keep the container off the data of a project or of Docker.
     ...(valueOf(sharesVolumes, task.serviceAnnotations.labels) === true && { [sharesVolumes.label]: 'true' }),
+    // A sealed copy has the host names of its original.
+    ...(task.hostname && !task.confinement?.isSealed && { [hostnameLabel]: task.hostname }),
     [TaskLabel.nodeId]: node.id,
     [TaskLabel.serviceId]: task.serviceId,
     // Tools that find a service's containers by its name must not send traffic to a one-off.

@@ -28,8 +28,8 @@ export interface TaskEngine {
   announceStart(ref: string): Disposable
   /** Sets whose namespaces a stopped container joins at its next start. */
   joinNamespaces(ref: string, owners: NamespaceOwners): Promise<void>
-  /** Throws `notModified` if it runs. */
-  start(ref: string): Promise<void>
+  /** Throws `notModified` if it runs. With `filesFrom`, it first takes over the files of that container, if it can. */
+  start(ref: string, options?: { filesFrom?: string | undefined }): Promise<void>
   /** Ends a container for good: stops it if it runs, and refuses further starts with `reason`. */
   retire(ref: string, reason: string, options: { timeoutSeconds?: number }): Promise<void>
   /** Undoes `retire`, and starts the container. */

@@ -13,6 +13,7 @@ import { isHelperJob } from '#model/jobs/helper-job.js'
 import { AddressForecast } from './address-forecast.js'
 import { removalRisksData, updateRisksData, warnOfAnonymousDatabases } from './data-risks.js'
 import { describeGroupMove, explainImpossibleGroup } from './group-forecast.js'
+import { listTasksLosingFiles } from './dropped-files.js'
 import { forecastTasks, isIdle, isLive, type TaskChanges } from './task-forecast.js'
 import { ClusterWarnings } from '../orchestrator/cluster-warnings.js'
 import { volumeRisksOf, warnOfReplacedDirectories } from '../control/volume-warnings.js'
@@ -37,6 +38,8 @@ import type { ReadTx } from '../store/store.js'
 
 /** Foretells what the orchestrator and the scheduler do about services that differ between two views of the store. */
 export class Forecast {
+  /** Some of the tasks whose successors start from the image. Complete when `changes` has ended. */
+  readonly losingFiles: Task[] = []
   private readonly nodes = new NodeSet()
   private readonly addresses: AddressForecast
   /** After `changes`, it also knows where the new tasks would create their volumes. */
@@ -86,7 +89,11 @@ export class Forecast {
     for (const tasks of foretold.sort((a, b) => byName(a.service, b.service))) {
       if (isHelperJob(tasks.service.spec)) continue
       const old = this.before.get('service', tasks.service.id)
-      if (!isIdle(tasks) || !deepEqual(old?.spec, tasks.service.spec)) changes.push(yield* this.apply(old, tasks))
+      if (!isIdle(tasks) || !deepEqual(old?.spec, tasks.service.spec)) {
+        const change = yield* this.apply(old, tasks)
+        changes.push(change)
+        this.losingFiles.push(...listTasksLosingFiles(this.after, tasks, change.startFirst))
+      }
       yield
     }
     return changes

@@ -4,6 +4,7 @@ import type { AppliedChange, ChangePlan, ChangeRequest, PlannedChange } from '#m
 import { withoutCredentials } from '#model/schema/equality.js'
 import { withoutTagTime } from '#model/images/pinned-image.js'
 import { stackDefaultsText } from '#model/stacks/stack-defaults.js'
+import type { Task } from '#model/task.js'
 import type { ChangeDeps } from '../control/deps.js'
 import { changeBytesMax } from '../stacks/record.js'
 import { hasDefaults } from '../stacks/rules/defaults.js'
@@ -13,6 +14,7 @@ import { runSteps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { withDatabaseRisks } from './database-risks.js'
 import { prepareDeployment, type Deployment } from './deployment.js'
+import { warnOfDroppedFiles } from './dropped-files.js'
 import { chooseVolumeNodes } from './filled-volumes.js'
 import { Forecast } from './forecast.js'
 import { forecastPaths } from './path-forecast.js'
@@ -31,6 +33,16 @@ export async function planChanges(
   return (await planDeployment(deps, await prepareDeployment(deps, request, actor), actor)).plan
 }
 
+/** The plan for a user, which also warns of dropped files. A loop would wait for the nodes in vain. */
+export async function planForUser(
+  deps: ChangeDeps,
+  request: ChangeRequest,
+  actor: Actor = unknownActor,
+): Promise<ChangePlan> {
+  const { plan, losingFiles } = await planDeployment(deps, await prepareDeployment(deps, request, actor), actor)
+  return { ...plan, changes: await warnOfDroppedFiles(deps, deps.store.view(), plan.changes, losingFiles) }
+}
+
 /** The plan, with the state of the objects that it has started from. */
 export async function planDeployment(
   deps: ChangeDeps,
@@ -39,7 +51,7 @@ export async function planDeployment(
   // An impossible snapshot would refuse the change. The plan asks about it instead.
   write = (tx: WriteTx) =>
     writeChanges(tx, { ...deployment, skipsSnapshot: true }, deps, { actor, nowMs: deps.clock.nowMs() }),
-): Promise<{ plan: ChangePlan; bases: Outcome['bases'] }> {
+): Promise<{ plan: ChangePlan; bases: Outcome['bases']; losingFiles: Task[] }> {
   const before = deps.store.view()
   const copy = deps.store.fork()
   let outcome: Outcome = { changes: [], errors: [], bases: {} }
@@ -106,6 +118,7 @@ export async function planDeployment(
       ...(Object.keys(volumeNodes).length > 0 && { volumeNodes }),
     },
     bases,
+    losingFiles: future.losingFiles,
   }
 }
 

@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { UpdateState, type Service } from '#model/service.js'
+import { restartsAfter } from '#model/services/restarts.js'
 import type { Task } from '#model/task.js'
 import { isAtDirectoryHome } from '../data/rules/directory-homes.js'
 import { ownLocation } from '../data/rules/volume-homes.js'
@@ -98,7 +99,12 @@ function isUnfollowedRollback(service: Service, followers: Followers): boolean {
 
 function withForcedUpdate(service: Service, specVersion: number): Service {
   const { spec } = service
-  return { ...service, spec: { ...spec, task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 } }, specVersion }
+  const next = {
+    ...service,
+    spec: { ...spec, task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 } },
+    specVersion,
+  }
+  return spec.defaults ? { ...next, restarts: restartsAfter(service, next) } : next
 }
 
 function followedBy({ spec }: Service): string[] {

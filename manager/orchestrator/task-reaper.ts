@@ -1,6 +1,6 @@
 import { defaults } from '#model/defaults.js'
 import { TaskState } from '#model/task-state.js'
-import { isPlaced, isWithdrawn, type Task } from '#model/task.js'
+import { isExamined, isPlaced, isWithdrawn, type Task } from '#model/task.js'
 import type { Service } from '#model/service.js'
 import { awaitsTurn } from '#model/monitoring/failure-of.js'
 import { mayEnd } from '#model/services/restart-policy.js'
@@ -11,6 +11,8 @@ import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { raiseDesired } from './plan.js'
 import { hasTakenPlaceOf } from './restart/surviving-tasks.js'
+import { isOfLastingSlot, listKeptForFiles } from './rules/inherited-files.js'
+import { othersInSlot } from './rules/slot-tasks.js'
 import { byStatusTime, isGlobal, isJob, isOver, isWanted } from './slots.js'
 
 /** New slots are checked together after this time, or when this many wait. */
@@ -43,7 +45,7 @@ export function historyLimit(service: Service, retentionLimit: number): number |
  * The tasks of a slot to delete: the oldest that ended or never ran, until `limit` are left. `again` means that more
  * than one still runs, and the slot has to be checked later.
  */
-function excessHistory(tasks: readonly Task[], limit: number): { remove: Task[]; again: boolean } {
+function excessHistory(service: Service, tasks: readonly Task[], limit: number): { remove: Task[]; again: boolean } {
   const surplus = tasks.length - limit
   if (surplus <= 0) return { remove: [], again: false }
   // A task that ended but should run has yet to be restarted.
@@ -51,13 +53,22 @@ function excessHistory(tasks: readonly Task[], limit: number): { remove: Task[];
   // Without this proof, a task on a node that was cut off would run on with data that another has changed meanwhile.
   const stranded = tasks.filter((task) => isPlaced(task) && task.desiredState === TaskState.shutdown)
   const proof = over.findLast((task) => stranded.some((old) => hasTakenPlaceOf(task, old)))
-  const spare = over.filter((task) => task !== proof)
-  return { remove: spare.slice(0, surplus), again: spare.length < surplus && tasks.length - spare.length > 1 }
+  const unneeded = over.filter((task) => task !== proof)
+  // The slot is checked again when a task has taken over their files.
+  const holders = listKeptForFiles(service, tasks)
+  const remove = unneeded.filter((task) => !holders.includes(task)).slice(0, surplus)
+  return { remove, again: unneeded.length < surplus && tasks.length - unneeded.length > 1 }
 }
 
 /** Whether no node has anything of the task left, so that it can be deleted. */
 function isGone(task: Task, nodeExists: boolean): boolean {
   return task.status.state < TaskState.assigned || task.status.state >= TaskState.complete || !nodeExists
+}
+
+function hasFilesForWake(tx: ReadTx, task: Task): boolean {
+  const service = tx.get('service', task.serviceId)
+  if (!service || !isOfLastingSlot(service, task)) return false
+  return listKeptForFiles(service, [task, ...othersInSlot(tx, task)]).includes(task)
 }
 
 /**
@@ -71,6 +82,8 @@ class TaskReaper implements LoopHandler {
   private checking: Iterator<[string, DirtySlot]> | undefined
   /** Tasks to delete if they have stopped. A task that has not comes back with its next change. */
   private readonly leaving = new Set<string>()
+  /** By service, the tasks that would be leaving if they did not have the files for its next wake. */
+  private readonly parked = new Map<string, string[]>()
   private readonly orphanedServices = new Set<string>()
   /** Tasks that should stop on nodes that no longer exist, so nobody will report it. */
   private readonly strays = new Set<string>()
@@ -88,6 +101,7 @@ class TaskReaper implements LoopHandler {
   reset(): void {
     this.dirty.clear()
     this.leaving.clear()
+    this.parked.clear()
     this.orphanedServices.clear()
     this.strays.clear()
     this.withdrawn.clear()
@@ -129,7 +143,9 @@ class TaskReaper implements LoopHandler {
         return
       }
       this.noteTask(task)
-      if (change.action === 'create') this.noteSlot(task)
+      this.unpark(task.serviceId)
+      const hasTakenFiles = task.hasDefaults && isExamined(task) && change.old && !isExamined(change.old)
+      if (change.action === 'create' || hasTakenFiles) this.noteSlot(task)
       if (
         change.action === 'create' &&
         task.serviceId !== '' &&
@@ -138,6 +154,7 @@ class TaskReaper implements LoopHandler {
         this.orphanedServices.add(task.serviceId)
       }
     } else if (change.table === 'service') {
+      this.unpark(change.object.id)
       if (change.action === 'remove') this.orphanedServices.add(change.object.id)
     } else if (change.table === 'node' && change.action === 'remove') {
       for (const task of this.deps.store.view().tasksByNode(change.object.id)) this.noteTask(task)
@@ -171,6 +188,11 @@ class TaskReaper implements LoopHandler {
     const stopping =
       task.nodeId !== '' && task.desiredState > TaskState.complete && task.status.state <= TaskState.running
     if (stopping && !this.deps.store.view().get('node', task.nodeId)) this.strays.add(task.id)
+  }
+
+  private unpark(serviceId: string): void {
+    for (const id of this.parked.get(serviceId) ?? []) this.leaving.add(id)
+    this.parked.delete(serviceId)
   }
 
   private noteSlot(task: Task): void {
@@ -232,7 +254,9 @@ class TaskReaper implements LoopHandler {
     for (const id of this.leaving) {
       const task = view.get('task', id)
       this.leaving.delete(id)
-      if (task && isGone(task, task.nodeId !== '' && view.get('node', task.nodeId) !== undefined)) gone.push(id)
+      if (!task || !isGone(task, task.nodeId !== '' && view.get('node', task.nodeId) !== undefined)) continue
+      if (!hasFilesForWake(view, task)) gone.push(id)
+      else this.parked.set(task.serviceId, [...(this.parked.get(task.serviceId) ?? []), id])
     }
     return gone
   }
@@ -257,6 +281,7 @@ class TaskReaper implements LoopHandler {
         ? view.tasksByNode(nodeId).filter((task) => task.serviceId === serviceId)
         : view.tasksBySlot(serviceId, slot)
       const { remove, again } = excessHistory(
+        service,
         tasks.filter((task) => !this.isResult(service, task)),
         limit,
       )

@@ -15,6 +15,7 @@ import { withCanary } from './canaries.js'
 import type { CheckContext } from './check.js'
 import { checkDatabaseWriters } from './defaults/database-writers.js'
 import { withDefaults } from './defaults/fill.js'
+import { withRestarts } from './defaults/restarts.js'
 import { withRevival } from './defaults/revival.js'
 import { warnOfStopFirst, withDefaultVolumes } from './defaults/volumes.js'
 import { useServiceFeatures } from './features.js'
@@ -144,6 +145,10 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
     if (isRollback) next = skipMigration(tx, change.service, next, alongside)
     else if (next.specVersion !== change.service.specVersion)
       next = holdForMigration(tx, change.service, next, alongside)
+    // For a file, `forceUpdate` is raised here to start a service again that has failed.
+    const isRevived = admitted.spec.task.forceUpdate > sent.task.forceUpdate
+    const isRestart = change.cause === 'restart' || isRevived || sent.defaults?.isRestart === true
+    next = withRestarts(change.service, next, { isRestart, isRollback })
     const { replaces: _, confinement: _old, failedDigests: _known, ...service } = next
     const digests = failedDigestsAfter(change.service, admitted.spec, actor, isRollback)
     const failed = digests.length > 0 && { failedDigests: { digests } }

@@ -22,6 +22,7 @@ type CopiedTask = Lists<
   | 'listenedBefore'
   | 'hasDefaults'
   | 'hostname'
+  | 'filesFrom'
 >
 type CopiedStatus = Lists<
   TaskStatus,
@@ -71,6 +72,7 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
   if (task.listenedBefore) stored.listenedBefore = task.listenedBefore
   if (task.hasDefaults) stored.hasDefaults = true
   if (task.hostname) stored.hostname = task.hostname
+  if (task.filesFrom) stored.filesFrom = task.filesFrom
   return stored
 }
 

@@ -49,7 +49,7 @@ import { networksBackend } from './backends/networks.js'
 import { pluginsBackend } from './backends/plugins.js'
 import { remoteBackend, tunnelServices } from './backends/remote.js'
 import { createResticDeps, serveImageJobs } from './backends/repositories.js'
-import { askServiceNeeds, isOfLiveTask, localManager } from './backends/service-needs.js'
+import { askServiceNeeds, isNeededByTask, localManager } from './backends/service-needs.js'
 import { standbysBackend } from './backends/standbys.js'
 import { swarmBackend } from './backends/swarm.js'
 import { backupRunsBackend } from './backends/backup-runs.js'
@@ -454,7 +454,7 @@ export async function startDaemon(
       log: log.child({ part: 'buildkit' }),
     })
     scope.use(buildkit)
-    parts.engine.context.isNeeded = isOfLiveTask
+    parts.engine.context.isNeeded = (record) => isNeededByTask(record, agent.tasks())
     const networks = networksBackend(parts.networks, parts.engine, view)
     const swarmApi = swarmBackend(swarm, (volumes) => keptImages.listNeeds(volumes), clock)
     const takeovers = new Takeovers({

@@ -13,6 +13,7 @@ import type { JobRuns } from './jobs/job-runs.js'
 import { platform } from './node.js'
 import { annotations, driver, type Meta } from './object.js'
 import type { KeptHostnames } from './services/replica-hostname.js'
+import type { Restarts } from './services/restarts.js'
 import type { MoveFailures, TaskMove } from './services/rebalance.js'
 import type { Rollouts } from './services/rollout-record.js'
 import { resourceRequirements } from './services/resources.js'
@@ -381,6 +382,8 @@ export interface Service {
   failedDigests?: { digests: string[] }
   /** The host names that its replicas had before an upgrade, a takeover or a restore, and keep. Absent without any. */
   hostnames?: { kept: KeptHostnames }
+  /** Present if it has the defaults, and the last change of its tasks was a restart. */
+  restarts?: Restarts
 }
 
 export interface SlotAddresses {

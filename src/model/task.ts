@@ -60,6 +60,8 @@ export interface Task {
   hasDefaults?: boolean
   /** The host name of its replica, if it has the defaults and its spec sets none. Older nodes ignore it. */
   hostname?: string
+  /** The container of an earlier task of its slot, whose own files it takes over if they are on its node. */
+  filesFrom?: string
 }
 
 /** The TCP ports on which others can reach a task's program, in ascending order. */

@@ -40,6 +40,7 @@ import type { Network } from '#model/network.js'
 import { describeDiskFault, type NodeDescription } from '#model/node.js'
 import { answerWaitMaxMs, Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { issuerOf } from '#pki/issuer.js'
 import { machineName } from '#sys/machine-name.js'
@@ -454,6 +455,11 @@ export class LocalAgent implements AgentSide, Disposable {
     if (request.call !== 'release') return callController(csiDrivers, request)
     await clusterVolumes.release(request.id)
     return {}
+  }
+
+  /** The tasks of this node, with their status. */
+  tasks(): Task[] {
+    return this.worker?.tasks() ?? []
   }
 
   private async answerIdleness(taskId: string, ports: readonly number[]): Promise<number> {

@@ -464,4 +464,41 @@ describe('snapshots on overlayfs', () => {
     clearInterval(timer)
     assert(turns >= 20, `others had ${turns} turns while 32 MB were unpacked`)
   })
+
+  describe('that are handed over', () => {
+    const listFiles = (key: string): string[] => readdirSync(snapshots.view(key).upper)
+
+    beforeEach(async () => {
+      for (const key of ['a', 'b', 'c']) await snapshots.prepare(key, undefined)
+      writeFileSync(join(await snapshots.mount('a'), 'notes'), 'mine')
+    })
+
+    it('go from key to key, are found by each earlier one, and outlast its removal', async () => {
+      await snapshots.handOver('a', 'b')
+      await snapshots.handOver('b', 'c')
+      await snapshots.removeWritable('a')
+      snapshots = await open()
+      assert.deepEqual([snapshots.findHolder('a'), snapshots.findHolder('b'), listFiles('b')], ['c', 'c', []])
+      assert.equal(readFileSync(join(await snapshots.mount('c'), 'notes'), 'utf8'), 'mine')
+    })
+
+    it('belong to exactly one key after a crash between the two records', async () => {
+      const records = store.bucket('writable-layers')
+      const outdated = records.get('a')
+      await snapshots.handOver('a', 'b')
+      await records.put('a', outdated)
+      snapshots = await open()
+      assert.deepEqual(listFiles('a'), [])
+      await snapshots.removeWritable('a')
+      assert.deepEqual(listFiles('b'), ['notes'])
+      assert.equal(readdirSync(root).filter((name) => /^[0-9a-f]{12}$/.test(name)).length, 2)
+    })
+
+    it('stay where they are if the other key has another image', async () => {
+      const [chainId] = await layers([{ name: 'x', content: 'x' }])
+      await snapshots.prepare('other', chainId)
+      await assert.rejects(snapshots.handOver('a', 'other'), /of another image/)
+      assert.deepEqual([snapshots.findHolder('a'), listFiles('a')], ['a', ['notes']])
+    })
+  })
 })

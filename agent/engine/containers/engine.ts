@@ -59,6 +59,7 @@ import { updateContainer } from './life/update.js'
 import { findVolumesBeside, whileWritersFrozen } from './life/volume-writers.js'
 import { waitContainer, waitForEnd } from './life/wait.js'
 import { connectNetwork, disconnectNetwork, removeLink } from './net/networks.js'
+import { findByRefOrHostname } from './own-hostname.js'
 import { pruneContainers } from './prune.js'
 import { signalNumber } from './signals.js'
 import type { ListFilters, ListOptions, TerminalSize } from './types.js'
@@ -307,11 +308,12 @@ export class Engine implements AsyncDisposable {
   }
 
   async inspect(ref: string, options: { size: boolean }): Promise<ContainerInspectResponse> {
-    return inspectContainer(this.context, this.find(ref), options)
+    return inspectContainer(this.context, findByRefOrHostname(this.context.store, ref), options)
   }
 
-  async start(ref: string): Promise<void> {
-    await this.measureAction('start', () => startContainer(this.context, this.find(ref)))
+  /** With `filesFrom`, a container that has never run takes over the files of that one. */
+  async start(ref: string, { filesFrom }: { filesFrom?: string | undefined } = {}): Promise<void> {
+    await this.measureAction('start', () => startContainer(this.context, this.find(ref), filesFrom))
   }
 
   /** See `joinNamespaces`. */

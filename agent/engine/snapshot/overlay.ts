@@ -15,6 +15,7 @@ import { syncFileSystem } from '../kernel/files.js'
 import { FileRecords, type FileBucket } from './file-records.js'
 import type { FuseOverlay } from './fuse-overlay.js'
 import { inheritFolders } from './inherit-folders.js'
+import { findHolder, historyAfterMove, listOutdatedKeys, type LayerHistory } from './layer-history.js'
 import { mountInside } from './mount-inside.js'
 import { removeTree } from '#sys/remove-tree.js'
 import type {
@@ -41,6 +42,7 @@ interface WritableRecord {
   id: string
   chainId?: string
   ephemeral: boolean
+  history?: LayerHistory
 }
 
 /** Docker's limit. One page of mount options has room for this many short names. */
@@ -118,6 +120,7 @@ export class OverlaySnapshotter implements Snapshotter {
   async recover(fuse?: FuseOverlay): Promise<void> {
     await mkdir(join(this.root, 'empty'), { recursive: true, mode: 0o710 })
     await this.dropIncompleteRecords()
+    await this.completeHandOvers()
     // Unmount this before anything is removed: the mount shows all layers, so removing through it would delete them.
     unmountAll(join(this.root, mappedName))
     const known = new Set(['empty', mappedName])
@@ -248,6 +251,22 @@ export class OverlaySnapshotter implements Snapshotter {
   async keep(key: string): Promise<void> {
     const record = this.record(key)
     if (this.temporary.delete(key)) await this.saveWritable(key, record)
+  }
+
+  async handOver(fromKey: string, toKey: string): Promise<void> {
+    const [given, { history: _, ...spare }] = [this.record(fromKey), this.record(toKey)]
+    if (given.chainId !== spare.chainId) throw conflict(`the files of ${fromKey} are of another image than ${toKey}`)
+    this.unmount(fromKey)
+    this.unmount(toKey)
+    const taken = { ...given, history: historyAfterMove(given, fromKey) }
+    // This write decides. After a crash before the next one, `completeHandOvers` finds both keys with one directory.
+    await this.writableBucket.put(toKey, taken)
+    this.writablesByKey.set(toKey, taken).set(fromKey, spare)
+    await this.writableBucket.put(fromKey, spare)
+  }
+
+  findHolder(key: string): string | undefined {
+    return findHolder(this.writablesByKey, key)
   }
 
   writable(key: string): Writable | undefined {
@@ -418,9 +437,11 @@ export class OverlaySnapshotter implements Snapshotter {
 
   private describe(key: string, record: WritableRecord): Writable {
     const base = join(this.root, record.id)
+    const formerKey = record.history?.formerKeys[0]
     return {
       key,
       ...(record.chainId !== undefined && { chainId: record.chainId }),
+      ...(formerKey !== undefined && { formerKey }),
       merged: join(base, 'merged'),
       upper: join(base, 'diff'),
       work: join(base, 'work'),
@@ -485,6 +506,18 @@ export class OverlaySnapshotter implements Snapshotter {
       this.log.warn('the files of a layer are gone; images that use it have to be loaded again', { layer: chainId })
       this.layersByChain.delete(chainId)
       await this.layerBucket.delete(chainId)
+    }
+  }
+
+  /** Gives an empty layer to each key that has handed its own over, and has not got the other one in return. */
+  private async completeHandOvers(): Promise<void> {
+    for (const key of listOutdatedKeys(this.writablesByKey)) {
+      const { chainId } = this.record(key)
+      this.writablesByKey.delete(key)
+      // The disk may be full, and the daemon has to start for users to make room.
+      await this.prepare(key, chainId).catch((err: unknown) =>
+        this.log.warn('an ended container is left without a writable layer', { key, err }),
+      )
     }
   }
 

@@ -39,6 +39,13 @@ export interface Snapshotter {
   prepare(key: string, chainId: string | undefined, options?: PrepareOptions): Promise<Writable>
   /** Makes a temporary writable layer an ordinary one. Throws `notFound`. */
   keep(key: string): Promise<void>
+  /**
+   * Gives the writable layer of one key to another, whose layer it gets in return. Neither may be in use. After a crash,
+   * exactly one of them has the files. Throws `notFound`, and `conflict` if they are on top of different layers.
+   */
+  handOver(fromKey: string, toKey: string): Promise<void>
+  /** The key that has the layer of `key` after all hand-overs: `key` itself without any. Undefined if the layer is gone. */
+  findHolder(key: string): string | undefined
   /** The writable layer for this key, or undefined. */
   writable(key: string): Writable | undefined
   writables(): Writable[]
@@ -114,6 +121,8 @@ export interface PrepareOptions {
 export interface Writable {
   key: string
   chainId?: string
+  /** The key that has handed it over. */
+  formerKey?: string
   /** The path of the whole file system when it is mounted. */
   merged: string
   upper: string

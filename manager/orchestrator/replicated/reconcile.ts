@@ -4,6 +4,7 @@ import { volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { UpdateOrder, type Service } from '#model/service.js'
+import { stopsFirstToRestart } from '#model/services/restarts.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { isPrimary } from '#model/services/traffic.js'
 import { labelOf } from '#model/services/spread-preference.js'
@@ -23,7 +24,9 @@ interface LiveSlot {
 
 /** Whether the service starts a replacement before it stops the old task. */
 export function startsFirst(service: Pick<Service, 'spec'>): boolean {
-  return service.spec.update?.order === UpdateOrder.startFirst && !clusterOf(service.spec)
+  return (
+    service.spec.update?.order === UpdateOrder.startFirst && !clusterOf(service.spec) && !stopsFirstToRestart(service)
+  )
 }
 
 /**

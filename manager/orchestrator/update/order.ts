@@ -1,5 +1,6 @@
 import { defaultUpdateConfig } from '#model/defaults.js'
 import { UpdateOrder, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
+import { stopsFirstToRestart } from '#model/services/restarts.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { isBack } from '#model/services/traffic.js'
 import { TaskState } from '#model/task-state.js'
@@ -8,11 +9,12 @@ import { awaitsPredecessor, failureOfStatus } from '#model/monitoring/failure-of
 import { byCreation, isWanted, type Slot } from '../slots.js'
 
 /** The settings by which the service's tasks are replaced now. Members of a cluster stop first, and within their budget. */
-export function rolloutConfigOf({ spec, updateStatus }: Pick<Service, 'spec' | 'updateStatus'>): UpdateConfig {
+export function rolloutConfigOf(service: Pick<Service, 'spec' | 'updateStatus'>): UpdateConfig {
+  const { spec, updateStatus } = service
   const config =
     (updateStatus?.state === UpdateState.rollbackStarted ? spec.rollback : spec.update) ?? defaultUpdateConfig
   const maxAway = clusterOf(spec)?.maxAway
-  if (maxAway === undefined) return config
+  if (maxAway === undefined) return stopsFirstToRestart(service) ? { ...config, order: UpdateOrder.stopFirst } : config
   return { ...config, order: UpdateOrder.stopFirst, parallelism: Math.min(config.parallelism || maxAway, maxAway) }
 }
 

@@ -109,6 +109,7 @@ export const serviceRule = fields<ServiceSpec>({
     role: open,
     mention: open,
     isExposed: open,
+    isRestart: open,
     hostnames: fields({ kept: open }),
     image: fields({ volumes: open, listens: open, hasHealthCheck: open }),
   }),

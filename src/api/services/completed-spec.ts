@@ -1,5 +1,6 @@
 import type { Service, ServiceSpec } from '#model/service.js'
 import { isPinnedForm } from '#model/images/pinned-digest.js'
+import { withNotedFacts } from '#model/services/service-defaults.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { ImageConfigReader, withImageTraits } from './image-traits.js'
 import { imageVolumeWarnings } from './image-volumes.js'
@@ -47,7 +48,7 @@ export async function completeSpec(
   // A new service without mounts has no data yet, and no mount that misses the image's volume.
   const isOrdinary = !stored && spec.task.container?.mounts.length === 0
   return {
-    spec: completed,
+    spec: intent.keepsImage && stored?.spec.defaults ? withNotedFacts(completed, { isRestart: true }) : completed,
     notices: [...notices, ...(isOrdinary ? uncovered : [])],
     warnings: [
       ...kept.warnings,

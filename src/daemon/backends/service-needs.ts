@@ -1,4 +1,5 @@
 import { TaskLabel } from '#agent/executor/container-spec.js'
+import { hasReplicaFiles } from '#agent/executor/needed-containers.js'
 import { TaskDb } from '#agent/task-db.js'
 import { managerNeeded } from '#api/swarm/manager-needed.js'
 import type { KeyValueStore } from '#base/key-value.js'
@@ -6,6 +7,7 @@ import type { Logger } from '#base/log.js'
 import type { ContainerRecord } from '#engine/containers/container-record.js'
 import { mountedIdsOf, pinnedIdsOf } from '#model/images/pinned-image.js'
 import type { PruneLimits } from '#model/services/service-needs.js'
+import type { Task } from '#model/task.js'
 import type { ImageFinderDeps } from '#node/image-finder.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import type { ListNeedsRequest } from '#wire/services/dispatcher-service.js'
@@ -42,7 +44,8 @@ export function localManager(swarm: SwarmNode): ReturnType<ImageFinderDeps['mana
   return { nodeId: identity.nodeId, view: manager.store.view(), askNode: control.askNode }
 }
 
-/** Whether it is the container of a task that has yet to start, or whose end the agent has not seen. */
-export function isOfLiveTask({ config, retired }: ContainerRecord): boolean {
-  return config.Labels?.[TaskLabel.taskId] !== undefined && retired === undefined
+/** Whether it is the container of a task that has yet to start, whose end the agent has not seen, or whose files the next task needs. */
+export function isNeededByTask({ config, retired }: ContainerRecord, tasks: readonly Task[]): boolean {
+  const taskId = config.Labels?.[TaskLabel.taskId]
+  return taskId !== undefined && (retired === undefined || hasReplicaFiles(tasks, taskId))
 }

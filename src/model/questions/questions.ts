@@ -1,4 +1,5 @@
 import { complete, count, flag, fraction, listOf, maybe, oneOf, orNull, text } from '../schema/json-check.js'
+import { ownFilesSearchMaxMs, type OwnFiles } from '../data/own-files.js'
 import { pathAnswerWithinMs } from '../data/path-gap.js'
 import { writesSearchMaxMs, type EndedWriter } from '../data/task-writes.js'
 import { memberStopMaxMs } from '../data/volume-restore.js'
@@ -10,6 +11,7 @@ import { portQuery, portReply } from '../monitoring/site.js'
 import type { HeldStackVolume } from '../stacks/project-paths.js'
 import type { BuildLogPart } from '../stacks/source-build.js'
 import type { VolumeRemoval, VolumeRemovalOrder } from '../stacks/stack.js'
+import { composeRuleSince } from '../stacks/stack-defaults.js'
 import type { MaintenanceState } from '../stacks/stack-maintenance.js'
 import { jobOrder, jobReport } from './backup-job-shapes.js'
 import * as copies from './copy-shapes.js'
@@ -103,6 +105,17 @@ export const questions = {
     timeoutMs: writesSearchMaxMs + 2_000,
     body: json(listOf(complete<EndedWriter>({ containerId: text, targets: listOf(text), mayRun: maybe(flag) }))),
     answer: json(oneOf('unchanged', 'changed', 'unknown')),
+  }),
+  /** Those of these containers that have written many files outside their volumes. A plan waits for the answer. */
+  ownFiles: once({
+    kind: 'own-files',
+    since: composeRuleSince,
+    timeoutMs: ownFilesSearchMaxMs + 850,
+    body: json(listOf(text)),
+    answer: json(
+      listOf(complete<OwnFiles>({ containerId: text, count, bytes: count, directory: text, isPartial: flag })),
+      32 * 1024,
+    ),
   }),
   /** The last lines of the log of the container with this id. A rollback waits for the answer. */
   lastOutput: query({

@@ -41,5 +41,7 @@ export const defaultsRecord = message('DefaultsRecord', {
   image: optional(5, '', imageTraits),
   /** Only in a backup: the host names of the replicas, which a restore gives to `Service.hostnames`. */
   hostnames: optional(65, '', message('SavedHostnames', { kept: field(1, '', options) })),
+  /** Only in a request: it comes from `service restart`, and not from a forced update. */
+  isRestart: optional(66, '', flag),
 })
 export interface DefaultsRecord extends ModelOf<typeof defaultsRecord.fields> {}

@@ -857,6 +857,9 @@ export namespace skep {
             /** Service hostnames. */
             hostnames?: (skep.v1.KeptHostnames.$Properties|null);
 
+            /** Service restarts. */
+            restarts?: (skep.v1.Restarts.$Properties|null);
+
             /**
              * Creates a new Service instance using the specified properties.
              * @param [properties] Properties to set
@@ -972,6 +975,9 @@ export namespace skep {
 
                 /** Service hostnames */
                 hostnames?: (skep.v1.KeptHostnames.$Properties|null);
+
+                /** Service restarts */
+                restarts?: (skep.v1.Restarts.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1192,6 +1198,83 @@ export namespace skep {
 
             /** Shape of a StopWait. */
             type $Shape = skep.v1.StopWait.$Properties;
+        }
+
+        /**
+         * Properties of a Restarts.
+         * @deprecated Use skep.v1.Restarts.$Properties instead.
+         */
+        interface IRestarts extends skep.v1.Restarts.$Properties {
+        }
+
+        /** Represents a Restarts. */
+        class Restarts {
+
+            /**
+             * Constructs a new Restarts.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Restarts.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Restarts first. */
+            first: number;
+
+            /** Restarts last. */
+            last: number;
+
+            /** Restarts specVersion. */
+            specVersion: number;
+
+            /**
+             * Creates a new Restarts instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Restarts instance
+             */
+            static create(properties: skep.v1.Restarts.$Shape): skep.v1.Restarts & skep.v1.Restarts.$Shape;
+            static create(properties?: skep.v1.Restarts.$Properties): skep.v1.Restarts;
+
+            /**
+             * Encodes the specified Restarts message. Does not implicitly {@link skep.v1.Restarts.verify|verify} messages.
+             * @param message Restarts message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Restarts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Restarts message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Restarts & skep.v1.Restarts.$Shape} Restarts
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Restarts & skep.v1.Restarts.$Shape;
+        }
+
+        namespace Restarts {
+
+            /** Properties of a Restarts. */
+            interface $Properties {
+
+                /** Restarts first */
+                first?: (number|null);
+
+                /** Restarts last */
+                last?: (number|null);
+
+                /** Restarts specVersion */
+                specVersion?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Restarts. */
+            type $Shape = skep.v1.Restarts.$Properties;
         }
 
         /**
@@ -2989,6 +3072,9 @@ export namespace skep {
             /** Task hostname. */
             hostname?: (string|null);
 
+            /** Task filesFrom. */
+            filesFrom?: (string|null);
+
             /**
              * Creates a new Task instance using the specified properties.
              * @param [properties] Properties to set
@@ -3101,6 +3187,9 @@ export namespace skep {
 
                 /** Task hostname */
                 hostname?: (string|null);
+
+                /** Task filesFrom */
+                filesFrom?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -23805,6 +23894,9 @@ export namespace skep {
             /** DefaultsRecord hostnames. */
             hostnames?: (skep.v1.SavedHostnames.$Properties|null);
 
+            /** DefaultsRecord isRestart. */
+            isRestart?: (boolean|null);
+
             /**
              * Creates a new DefaultsRecord instance using the specified properties.
              * @param [properties] Properties to set
@@ -23854,6 +23946,9 @@ export namespace skep {
 
                 /** DefaultsRecord hostnames */
                 hostnames?: (skep.v1.SavedHostnames.$Properties|null);
+
+                /** DefaultsRecord isRestart */
+                isRestart?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

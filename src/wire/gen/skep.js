@@ -1169,6 +1169,7 @@ export const skep = $root.skep = (() => {
             Service.prototype.newPaths = null;
             Service.prototype.failedDigests = null;
             Service.prototype.hostnames = null;
+            Service.prototype.restarts = null;
 
             let $oneOfFields;
 
@@ -1247,6 +1248,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Rollouts.encode(message.rollouts, writer.uint32(482).fork(), _depth + 1).ldelim();
                 if (message.hostnames != null)
                     $root.skep.v1.KeptHostnames.encode(message.hostnames, writer.uint32(522).fork(), _depth + 1).ldelim();
+                if (message.restarts != null)
+                    $root.skep.v1.Restarts.encode(message.restarts, writer.uint32(530).fork(), _depth + 1).ldelim();
                 if (message.stopWait != null)
                     $root.skep.v1.StopWait.encode(message.stopWait, writer.uint32(562).fork(), _depth + 1).ldelim();
                 if (message.excused != null)
@@ -1465,6 +1468,12 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.hostnames = $root.skep.v1.KeptHostnames.decode(reader, reader.size(), $undefined, _depth + 1, message.hostnames);
+                            continue;
+                        }
+                    case 66: {
+                            if (wireType !== 2)
+                                break;
+                            message.restarts = $root.skep.v1.Restarts.decode(reader, reader.size(), $undefined, _depth + 1, message.restarts);
                             continue;
                         }
                     }
@@ -1781,6 +1790,116 @@ export const skep = $root.skep = (() => {
             };
 
             return StopWait;
+        })();
+
+        v1.Restarts = (function() {
+
+            const Restarts = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Restarts.prototype.first = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Restarts.prototype.last = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Restarts.prototype.specVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            Restarts.create = function(properties) {
+                return new Restarts(properties);
+            };
+
+            Restarts.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.first != null && (typeof message.first === "object" ? message.first.low || message.first.high : message.first !== 0))
+                    writer.uint32(8).uint64(message.first);
+                if (message.last != null && (typeof message.last === "object" ? message.last.low || message.last.high : message.last !== 0))
+                    writer.uint32(16).uint64(message.last);
+                if (message.specVersion != null && (typeof message.specVersion === "object" ? message.specVersion.low || message.specVersion.high : message.specVersion !== 0))
+                    writer.uint32(24).uint64(message.specVersion);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Restarts.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Restarts();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.first = value;
+                            else
+                                delete message.first;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.last = value;
+                            else
+                                delete message.last;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.specVersion = value;
+                            else
+                                delete message.specVersion;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Restarts;
         })();
 
         v1.KeptHostnames = (function() {
@@ -4424,6 +4543,7 @@ export const skep = $root.skep = (() => {
             Task.prototype.listenedBefore = null;
             Task.prototype.hasDefaults = null;
             Task.prototype.hostname = null;
+            Task.prototype.filesFrom = null;
 
             let $oneOfFields;
 
@@ -4466,6 +4586,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Task.prototype, "_hostname", {
                 get: $util.oneOfGetter($oneOfFields = ["hostname"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Task.prototype, "_filesFrom", {
+                get: $util.oneOfGetter($oneOfFields = ["filesFrom"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -4532,6 +4658,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(328).bool(message.hasDefaults);
                 if (message.hostname != null)
                     writer.uint32(522).string(message.hostname);
+                if (message.filesFrom != null)
+                    writer.uint32(530).string(message.filesFrom);
                 if (message.isGivenUp != null)
                     writer.uint32(560).bool(message.isGivenUp);
                 if (message.newPaths != null)
@@ -4758,6 +4886,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.hostname = reader.stringVerify();
                             message._hostname = "hostname";
+                            continue;
+                        }
+                    case 66: {
+                            if (wireType !== 2)
+                                break;
+                            message.filesFrom = reader.stringVerify();
+                            message._filesFrom = "filesFrom";
                             continue;
                         }
                     }
@@ -37019,6 +37154,7 @@ export const skep = $root.skep = (() => {
             DefaultsRecord.prototype.isExposed = null;
             DefaultsRecord.prototype.image = null;
             DefaultsRecord.prototype.hostnames = null;
+            DefaultsRecord.prototype.isRestart = null;
 
             let $oneOfFields;
 
@@ -37037,6 +37173,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(DefaultsRecord.prototype, "_isExposed", {
                 get: $util.oneOfGetter($oneOfFields = ["isExposed"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(DefaultsRecord.prototype, "_isRestart", {
+                get: $util.oneOfGetter($oneOfFields = ["isRestart"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -37064,6 +37206,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ImageTraits.encode(message.image, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.hostnames != null)
                     $root.skep.v1.SavedHostnames.encode(message.hostnames, writer.uint32(522).fork(), _depth + 1).ldelim();
+                if (message.isRestart != null)
+                    writer.uint32(528).bool(message.isRestart);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -37136,6 +37280,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.hostnames = $root.skep.v1.SavedHostnames.decode(reader, reader.size(), $undefined, _depth + 1, message.hostnames);
+                            continue;
+                        }
+                    case 66: {
+                            if (wireType !== 0)
+                                break;
+                            message.isRestart = reader.bool();
+                            message._isRestart = "isRestart";
                             continue;
                         }
                     }

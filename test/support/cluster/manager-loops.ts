@@ -10,6 +10,7 @@ import { leaderLoops, type LeaderLoopDeps } from '#manager/leader-loops.js'
 import type { LeaderLoop } from '#manager/leadership/leader.js'
 import { CurrentUsage } from '#manager/monitoring/usage/current-usage.js'
 import { RequestFigures } from '#manager/monitoring/usage/request-figures.js'
+import { handDown } from '#manager/orchestrator/hand-down.js'
 import { recordDeployments } from '#manager/stacks/record-reports.js'
 import type { MemoryStore } from '#manager/store/memory-store.js'
 import type { Node } from '#model/node.js'
@@ -49,7 +50,13 @@ export class TestManager implements AsyncDisposable {
   private readonly leftOut = new Set(['role manager', 'problems'])
 
   constructor(seed = 1) {
-    const made = createTestStore({ seed, beforeCommit: recordDeployments })
+    const made = createTestStore({
+      seed,
+      *beforeCommit(tx) {
+        yield* handDown(tx)
+        yield* recordDeployments(tx)
+      },
+    })
     this.store = made.store
     this.raft = made.cluster
     this.clock = made.clock

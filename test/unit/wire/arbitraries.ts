@@ -275,6 +275,7 @@ export const anyService = record<Service>(
     newPaths: record({ paths: list(record({ path: text, within: text })) }),
     replaces: record({ names: list(text) }),
     failedDigests: record({ digests: list(text) }),
+    restarts: record({ first: fc.nat(), last: fc.nat(), specVersion: fc.nat() }),
     hostnames: record({ kept: fc.constantFrom<Record<string, string>>({}, { '1': 'a' }) }),
     slotAddresses: record({ kept: list(record({ slot: text, networkId: text, addresses: list(text) })) }),
     decisions: record<Decisions>({
@@ -313,6 +314,7 @@ export const anyService = record<Service>(
   'replaces',
   'failedDigests',
   'hostnames',
+  'restarts',
   'slotAddresses',
   'decisions',
   'runs',
@@ -430,6 +432,7 @@ export const anyTask = record<Task>(
     isGivenUp: fc.boolean(),
     hasDefaults: fc.boolean(),
     hostname: text,
+    filesFrom: text,
     listenedBefore: record({
       ports: list(fc.nat(65_535)),
       ipv4Only: list(fc.nat(65_535)),
@@ -449,6 +452,7 @@ export const anyTask = record<Task>(
   'hasDefaults',
   'isGivenUp',
   'listenedBefore',
+  'filesFrom',
   'hostname',
   'rejection',
   'attempts',

@@ -6,6 +6,7 @@ import { ContainerStatus } from '../container-state.js'
 import type { EngineContext } from '../context.js'
 import { cancelPendingSave } from '../late-record.js'
 import { tearDown } from './set-up.js'
+import { returnFiles } from './take-over-files.js'
 
 /**
  * Removes a stopped container that the caller has locked. With `volumes`, also removes its anonymous volumes. A mark
@@ -29,6 +30,7 @@ export async function removeContainer(
   try {
     const hadExit = !container.isTakenDown
     const { written } = await tearDown(context, container)
+    await returnFiles(context, container)
     if (container.record.mounts.some(({ anonymous }) => anonymous)) await context.saveVolumes?.(container.record)
     if (options.volumes) await removeVolumes(context, container)
     // After the mark, a daemon that starts would delete the log.

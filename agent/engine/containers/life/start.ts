@@ -8,12 +8,14 @@ import { neededContainers } from './dependencies.js'
 import { launch } from './launch.js'
 import { announceStart, waitForStart } from './pending-start.js'
 import { removeContainer } from './remove.js'
+import { takeOverFiles } from './take-over-files.js'
 
 /**
  * Starts a stopped container. Throws `notModified` if it runs, `conflict` if its state does not allow it, `forbidden`
  * if a policy refuses its image, and the runtime's message if its program cannot be run. A failure leaves nothing behind.
+ * With `filesFrom`, its first start takes over the files of that container.
  */
-export async function startContainer(context: EngineContext, container: Container): Promise<void> {
+export async function startContainer(context: EngineContext, container: Container, filesFrom?: string): Promise<void> {
   for (const id of neededContainers(container.record)) {
     const needed = context.store.byExactId(id)
     if (needed?.isStartPending) await waitForStart(context, needed)
@@ -27,6 +29,7 @@ export async function startContainer(context: EngineContext, container: Containe
         await removeContainer(context, container, { volumes: true })
       throw thrown
     })
+    if (filesFrom !== undefined) await takeOverFiles(context, container, filesFrom)
     container.record.state.stoppedByHand = false
     container.restartDelayMs = 0
     container.crashes = []

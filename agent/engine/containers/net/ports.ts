@@ -23,7 +23,17 @@ export interface ImageProvider {
 /** The snapshot operations that the engine needs, for the containers' writable layers, by container id. */
 export type RootfsProvider = Pick<
   Snapshotter,
-  'driver' | 'prepare' | 'keep' | 'writable' | 'writables' | 'mount' | 'unmount' | 'removeWritable' | 'view'
+  | 'driver'
+  | 'prepare'
+  | 'keep'
+  | 'writable'
+  | 'writables'
+  | 'mount'
+  | 'unmount'
+  | 'removeWritable'
+  | 'view'
+  | 'handOver'
+  | 'findHolder'
 >
 
 /** The network operations that the engine needs. */

@@ -1,0 +1,100 @@
+/* Counts the files that containers have written outside their volumes, for warnings. */
+import { lstatSync, opendirSync } from 'node:fs'
+import type { Clock } from '#base/clock.js'
+import { TimeSlice } from '#base/time-slice.js'
+import { mountPoints } from '#engine/containers/files/mount-points.js'
+import { ChangingTree } from '#engine/snapshot/changing-tree.js'
+import { osPath, textOf, type ByteString } from '#engine/snapshot/paths.js'
+import { ownFilesContainersMax, ownFilesSearchMaxMs, weighFiles, type OwnFiles } from '#model/data/own-files.js'
+
+export interface OwnFilesDeps {
+  /** The directory of a container's writable layer. Undefined if the container is gone. */
+  findUpper(containerId: string): string | undefined
+  clock: Pick<Clock, 'monotonicMs'>
+}
+
+/** Programs expect to lose what is in these. A warning about them would come with every deployment, and hide the next. */
+const scratch = /^(tmp|run|var\/(tmp|run|cache|log))$|(^|\/)(__pycache__|\.cache)$/
+const entriesMax = 20_000
+const directoryLengthMax = 200
+/** The share of the files that a subdirectory needs to be named in place of its parent. */
+const mainShare = 0.75
+
+/** A directory, with the sums of all that is below it. */
+interface Tally {
+  path: ByteString
+  count: number
+  bytes: number
+  parent?: Tally
+  children: Tally[]
+}
+
+/** Answers `questions.ownFiles`, with the containers that have many. Each gets a share of the time that is left. */
+export async function findOwnFiles(deps: OwnFilesDeps, containerIds: readonly string[]): Promise<OwnFiles[]> {
+  const ids = containerIds.slice(0, ownFilesContainersMax)
+  const endMs = deps.clock.monotonicMs() + ownFilesSearchMaxMs
+  const found: OwnFiles[] = []
+  for (const [at, containerId] of ids.entries()) {
+    const nowMs = deps.clock.monotonicMs()
+    const untilMs = nowMs + (endMs - nowMs) / (ids.length - at)
+    const upper = deps.findUpper(containerId)
+    // The container may be removed at any moment.
+    const counted = upper && (await countFiles(upper, () => deps.clock.monotonicMs() > untilMs).catch(() => undefined))
+    if (!counted || weighFiles(counted.root) < 1) continue
+    const { root, isPartial } = counted
+    const directory = `/${textOf(findMainDirectory(root).path)}`
+    found.push({ containerId, count: root.count, bytes: root.bytes, directory, isPartial })
+  }
+  return found
+}
+
+async function countFiles(upper: string, isLate: () => boolean): Promise<{ root: Tally; isPartial: boolean }> {
+  using tree = new ChangingTree(upper)
+  const slice = new TimeSlice()
+  const root: Tally = { path: '', count: 0, bytes: 0, children: [] }
+  const todo = [root]
+  let entries = 0
+  for (const parent of todo) {
+    const folder = tree.folder(parent.path)
+    if (folder === undefined) continue
+    for (const name of readNames(folder)) {
+      // On a busy host, the time may be over before anything is known.
+      if (++entries > entriesMax || (entries % 200 === 0 && isLate())) return { root, isPartial: true }
+      const path = parent.path === '' ? name : `${parent.path}/${name}`
+      const stat = lstatSync(osPath(`${folder}/${name}`), { throwIfNoEntry: false })
+      if (stat?.isDirectory() && !scratch.test(path)) {
+        const child = { path, count: 0, bytes: 0, parent, children: [] }
+        parent.children.push(child)
+        todo.push(child)
+      } else if (stat?.isFile() && !mountPoints.has(`/${path}`)) addFile(parent, stat.size)
+      const pause = slice.pause()
+      if (pause) await pause
+    }
+  }
+  return { root, isPartial: false }
+}
+
+/** One by one, because a directory may have millions. */
+function* readNames(folder: ByteString): Generator<ByteString> {
+  const directory = opendirSync(osPath(folder), { encoding: 'latin1' })
+  try {
+    for (let entry = directory.readSync(); entry; entry = directory.readSync()) yield entry.name
+  } finally {
+    directory.closeSync()
+  }
+}
+
+function addFile(directory: Tally, bytes: number): void {
+  for (let at: Tally | undefined = directory; at; at = at.parent) {
+    at.count++
+    at.bytes += bytes
+  }
+}
+
+/** No volume can be mounted at the root, so its largest subdirectory counts already if it has many files by itself. */
+function findMainDirectory(directory: Tally): Tally {
+  const [largest] = directory.children.toSorted((a, b) => weighFiles(b) - weighFiles(a))
+  const enough = Math.min(mainShare * weighFiles(directory), directory.parent ? Infinity : 0.5)
+  if (!largest || weighFiles(largest) < enough || largest.path.length > directoryLengthMax) return directory
+  return findMainDirectory(largest)
+}

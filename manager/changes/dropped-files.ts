@@ -1,0 +1,46 @@
+/* Warns in a plan of the files that replaced tasks have written outside their volumes, and that their successors will lack. */
+import { adviseOnOwnFiles, describeAmount, weighFiles, type OwnFiles } from '#model/data/own-files.js'
+import type { AskDeps } from '#model/questions/question.js'
+import { handsDownFiles, isSameContainer } from '#model/services/replica-files.js'
+import type { PlannedChange } from '#model/stacks/change-plan.js'
+import { isExamined, type Task } from '#model/task.js'
+import { askForOwnFiles } from '../data/rules/own-files.js'
+import { matchesPlacement } from '../orchestrator/rules/placement.js'
+import type { ReadTx } from '../store/store.js'
+import type { TaskChanges } from './task-forecast.js'
+
+/** The replicas of a service are alike, so a few stand for all. */
+const tasksPerServiceMax = 3
+
+/** The tasks that the change replaces with ones that start from the image. */
+export function listTasksLosingFiles(tx: ReadTx, { service, replaced }: TaskChanges, startsFirst: boolean): Task[] {
+  if (!handsDownFiles(service) || service.jobStatus) return []
+  const keepsFiles = (task: Task): boolean => {
+    const node = tx.get('node', task.nodeId)
+    const mayStay = node !== undefined && matchesPlacement(service.spec.task.placement, node)
+    return mayStay && !startsFirst && isSameContainer(service, task, { spec: service.spec.task })
+  }
+  return replaced
+    .flat()
+    .filter((task) => isExamined(task) && !keepsFiles(task))
+    .slice(0, tasksPerServiceMax)
+}
+
+/** Adds one warning for each service with many such files. The numbers change all the time, so they are no part of a plan's id. */
+export async function warnOfDroppedFiles(
+  deps: AskDeps,
+  tx: ReadTx,
+  changes: PlannedChange[],
+  losing: readonly Task[],
+): Promise<PlannedChange[]> {
+  const found = [...(await askForOwnFiles(deps, tx, losing))].sort(([, a], [, b]) => weighFiles(b) - weighFiles(a))
+  return changes.map((change) => {
+    const worst = change.kind === 'service' && found.find(([task]) => task.serviceAnnotations.name === change.name)
+    return worst ? { ...change, warnings: [...change.warnings, explainLoss(...worst)] } : change
+  })
+}
+
+function explainLoss({ serviceAnnotations: { name }, slot }: Task, files: OwnFiles): string {
+  const replica = slot > 0 ? `${name}.${slot}` : name
+  return `this drops ${describeAmount(files)} that ${replica} has written outside its volumes, mostly in ${files.directory}. ${adviseOnOwnFiles(files)}`
+}

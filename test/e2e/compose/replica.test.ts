@@ -1,0 +1,94 @@
+import { strict as assert } from 'node:assert'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { powerCut } from '../../lab/faults.js'
+import type { LabHost } from '../../lab/lab-host.js'
+import type { Lab } from '../../lab/lab.js'
+import { containerIds, initSwarm, printLogs, startLab } from '../../lab/swarm.js'
+import { eventually } from '../../support/eventually.js'
+
+/** Each start adds its host name to a file of the container's own, and to one on a tmpfs. */
+const script = 'hostname >> /starts; hostname >> /dev/shm/starts; echo started; exec sleep 1d'
+
+describe("a replica's host name and own files", function () {
+  this.bail(true)
+  this.timeout(300_000)
+  let lab: Lab
+  let host: LabHost
+  let container = ''
+
+  async function deploy(version: string): Promise<string> {
+    const app = {
+      image: 'busybox',
+      command: ['sh', '-c', script],
+      stop_signal: 'SIGKILL',
+      environment: { VERSION: version },
+      deploy: { restart_policy: { condition: 'any', delay: '1s' } },
+    }
+    const path = join(host.folder, 'compose.yml')
+    writeFileSync(path, JSON.stringify({ services: { app } }))
+    return host.skep('deploy', '--yes', '-f', path, 'shop')
+  }
+
+  /** Waits for the next container, and checks how many starts its files have seen. */
+  async function assertStarts(count: number): Promise<void> {
+    container = await eventually('a new container has started', async () => {
+      const [id] = await containerIds(host)
+      return id !== undefined && id !== container && (await host.skep('logs', id)).includes('started') && id
+    })
+    assert.deepEqual(await readLines('/starts'), Array(count).fill('shop-app-1'))
+    assert.deepEqual(await readLines('/dev/shm/starts'), ['shop-app-1'])
+  }
+  const readLines = async (path: string): Promise<string[]> =>
+    (await host.skep('exec', container, 'cat', path)).trim().split('\n')
+  const setHistory = (limit: string): Promise<string> => host.skep('swarm', 'update', '--task-history-limit', limit)
+
+  before(async () => {
+    lab = await startLab(1)
+    host = lab.host(1)
+    await initSwarm(host, '--advertise-addr', host.address)
+    await deploy('1')
+    await assertStarts(1)
+  })
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await printLogs(lab)
+  })
+  after(() => lab?.close())
+
+  it('let a program find its container', async () => {
+    assert.ok((await host.skep('container', 'inspect', '-f', '{{.Id}}', 'shop-app-1')).startsWith(container))
+  })
+
+  it('outlast a crash, whose log stays', async () => {
+    const crashed = container
+    await host.skep('kill', crashed)
+    await assertStarts(2)
+    assert.match(await host.skep('logs', crashed), /started/)
+  })
+
+  it('outlast a prune and a power cut, without a history', async () => {
+    await setHistory('0')
+    await host.skep('kill', container)
+    await host.skep('container', 'prune', '-f')
+    await assertStarts(3)
+    await powerCut(lab, host)
+    await host.startDaemon()
+    await assertStarts(4)
+  })
+
+  it('outlast a restart', async () => {
+    await host.skep('service', 'restart', '--detach', 'shop_app')
+    await assertStarts(5)
+  })
+
+  it('start from the image after an update, as its plan says', async () => {
+    await host.skep('exec', container, 'sh', '-c', 'mkdir /uploads; cd /uploads; touch $(seq 60)')
+    assert.match(await deploy('2'), /drops 6\d files .* shop_app\.1 .* mount a volume at \/uploads/)
+    await assertStarts(1)
+  })
+
+  it('go with their stack', async () => {
+    await host.skep('stack', 'rm', 'shop')
+    await eventually('no container is left', async () => (await containerIds(host, { all: true })).length === 0)
+  })
+})
