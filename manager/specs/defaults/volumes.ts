@@ -21,6 +21,7 @@ import { UpdateOrder, type ServiceSpec, type TaskSpec } from '#model/service.js'
 import type { ImageTraits } from '#model/services/defaults-record.js'
 import { composeRuleSince } from '#model/stacks/stack-defaults.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { needsFormerNames } from './volume-release.js'
 import { hasDefaults } from '../../stacks/rules/defaults.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -58,7 +59,7 @@ export function chooseVolumeName(tx: ReadTx, spec: ServiceSpec, path: string, ea
   const old = earlier.find(({ target }) => cleanPath(target) === path)
   // The records of a removed service last as long as its volumes.
   const wasLeft = !tx.byName('service', spec.name) && tx.get('volumeLocation', volumeLocationId(former, spec.name))
-  if (old ? old.source === former : wasLeft) return former
+  if (old ? old.source === former : wasLeft || needsFormerNames(tx, spec)) return former
   return defaultVolumeName(spec.name, path, spec.mode.kind === 'global' ? undefined : eachSlot)
 }
 

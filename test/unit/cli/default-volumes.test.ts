@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
+import { managerReleaseMin } from '#manager/store/releases.js'
 import { defaultVolumeName } from '#model/data/default-volumes.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { questions } from '#model/questions/questions.js'
@@ -68,6 +69,7 @@ describe('the default volumes of a stack', () => {
     })
   const findService = (name = 'app') => manager.store.view().byName('service', `shop_${name}`)!
   const listTasks = (name = 'app'): Task[] => manager.running(findService(name).id).sort((a, b) => a.slot - b.slot)
+  const readReleaseMin = (): string => managerReleaseMin(manager.store.view()).release
   const listIds = (): string[] => listTasks().map(({ id }) => id)
   const listVolumes = (name = 'app'): string[] =>
     listTasks(name).flatMap((task) => localVolumesOf(task).map((volume) => volume.name))
@@ -169,6 +171,19 @@ describe('the default volumes of a stack', () => {
     assert.deepEqual(listVolumes(), ['shop_app.data.1'])
   })
 
+  it('get names that a manager of 0.5.0 keeps, and rule out its return once it is upgraded', async () => {
+    await manager.setNode('n2', (node) => ({ ...node, spec: { ...node.spec, role: 'manager' } }))
+    await setRelease('0.5.0')
+    await turnOn()
+    const app = { image: 'app:1' }
+    await deploy({ app })
+    await setRelease(currentRelease)
+    await deploy({ app: { ...app, environment: { A: '1' } } })
+    assert.deepEqual([listVolumes(), readReleaseMin()], [['shop_app-data'], '0.5.0'])
+    await deploy({ app, next: app })
+    assert.deepEqual([listVolumes('next'), readReleaseMin()], [['shop_next.data.1'], '0.6.0'])
+  })
+
   describe('if the image cannot be read', () => {
     const app = { image: 'late:1' }
     beforeEach(async () => {
@@ -226,7 +241,7 @@ describe('the default volumes of a stack', () => {
       await setRelease(currentRelease)
       assert.deepEqual([listIds(), listVolumes()], [before, named])
       await deploy({ app })
-      assert.deepEqual([listIds(), listVolumes()], [before, named])
+      assert.deepEqual([listIds(), listVolumes(), readReleaseMin()], [before, named, '0.5.0'])
     })
 
     it('are named in plans until those tasks are replaced', async () => {
