@@ -3,8 +3,9 @@ import { isInside } from '#model/access/root-grants.js'
 import { boundPathsOf } from '#model/data/bound-paths.js'
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { findNewPath, isTimeZoneFile } from '#model/data/new-paths.js'
+import { askedPathsMax } from '#model/data/path-gap.js'
 import { cleanPath, isSystemPath } from '#model/data/task-data.js'
-import { isDockerSocket, engineSocketPath } from '#model/hosts/engine-socket.js'
+import { engineSocketPath, isDockerSocket, isEngineSocket } from '#model/hosts/engine-socket.js'
 import { nodeName, type Node } from '#model/node.js'
 import type { AskDeps } from '#model/questions/question.js'
 import { runsAtLeast } from '#model/release.js'
@@ -49,10 +50,10 @@ export async function forecastPaths(
   const services = names
     .flatMap((name) => after.byName('service', name) ?? [])
     .filter((service) => before.get('service', service.id)?.spec !== service.spec)
-    .filter((service) => listPathUses(after, service).length > 0)
+    .filter((service) => listUses(after, service).length > 0)
   const forecast: PathForecast = { warnings: new Map(), errors: [], notes: [] }
   if (services.length === 0) return forecast
-  const answers = await askForPaths(deps, after, services)
+  const answers = await askForPaths(deps, after, services, listUses)
   await copy.update((tx) => {
     for (const { id } of services) recordAnswers(tx, id, answers)
   })
@@ -68,6 +69,16 @@ export async function forecastPaths(
     for (const note of list('note')) notes.add(note)
   }
   return { ...forecast, notes: [...notes] }
+}
+
+/** The scheduler has no choice for a global service, but its plan can still tell of its paths. */
+function listUses(tx: ReadTx, service: Service): PathUse[] {
+  if (!service.spec.defaults || slotCountOf(service.spec) !== undefined) return listPathUses(tx, service)
+  const user = volumeUserOf(service, 1)
+  return boundPathsOf(user)
+    .filter(({ path, isPerSlot }) => !isPerSlot && !isEngineSocket(path))
+    .slice(0, askedPathsMax)
+    .map((bound) => ({ ...bound, user }))
 }
 
 class MissingPaths {
@@ -87,7 +98,7 @@ class MissingPaths {
       nodes.length > 0 && nodes.every(({ id }) => this.answers.get(id)?.get(path) === 'missing')
     const where = listSome(nodes.map(nodeName))
     // The paths that only its present tasks bind are about to go.
-    const uses = listPathUses(this.after, service).filter(({ path, user }) => binds(service, user.slot, path))
+    const uses = listUses(this.after, service).filter(({ path, user }) => binds(service, user.slot, path))
     return uses
       .filter(({ path }) => isMissing(path))
       .flatMap((use): Finding[] => {

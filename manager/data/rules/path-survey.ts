@@ -22,10 +22,15 @@ const nodesMax = 100
 const roundsMax = 3
 
 /** Asks each node once about the paths of all these services that may run there. */
-export async function askForPaths(deps: AskDeps, tx: ReadTx, services: readonly Service[]): Promise<PathAnswers> {
+export async function askForPaths(
+  deps: AskDeps,
+  tx: ReadTx,
+  services: readonly Service[],
+  listUses = listPathUses,
+): Promise<PathAnswers> {
   const asked = new Map<Node, Set<string>>()
   for (const service of services) {
-    const uses = listPathUses(tx, service)
+    const uses = listUses(tx, service)
     const nodes = uses.length > 0 ? listConcernedNodes(tx, service) : []
     const above = service.newPaths?.paths.flatMap(({ within }) => (within ? { path: within } : [])) ?? []
     for (const node of nodes.length > nodesMax ? [] : nodes.filter(({ status }) => status.state === NodeState.ready))

@@ -52,7 +52,8 @@ describe('a missing path of a host in a stack with the defaults', () => {
 
   it('stops the plan if the file or its kind rules out a directory', async () => {
     assert.match(String((await plan([data], { creatable: [] })).errors), /Create that on/)
-    assert.match(String((await plan([bindMount('/dev/ttyUSB0')])).errors), /Create that on/)
+    for (const settings of [{}, { mode: { kind: 'global' } } as const])
+      assert.match(String((await plan([bindMount('/dev/ttyUSB0')], settings)).errors), /Create that on/)
   })
 
   it('does not stop a plan that cannot know', async () => {
