@@ -16,6 +16,7 @@ import { impliedNames } from './implied-names.js'
 import type { StackFile } from './load.js'
 import { Mistakes } from './mistakes.js'
 import { listStackServices, scopedName } from './names.js'
+import { noSharing, planSharing } from './namespaces/sharing.js'
 import { dataOf, networksOf, type StackData, type StackNetworks } from './networks-and-data.js'
 import { noPaths } from './paths/decide.js'
 import { placePaths } from './paths/path-mounts.js'
@@ -115,10 +116,16 @@ export async function prepareStack(
   const present = await listPresent()
   const deployed = new Map(present.map((service) => [shortName(stack, service.Spec?.Name ?? ''), service]))
   const isBuilt = options.build !== undefined || builds.awaitApproval
-  context.stderr.write(ignoredOptions(written, impliedNames(written.services), isBuilt, deployed, options.hasDefaults))
   const kept = dropIgnoredByDocker(file, stack, present)
+  const sharing = options.hasDefaults ? await planSharing(context.api, stack, kept.file, deployed) : noSharing
+  const unshared = sharing.adapt(written)
+  context.stderr.write(
+    ignoredOptions(unshared, impliedNames(unshared.services), isBuilt, deployed, options.hasDefaults),
+  )
   for (const warning of kept.warnings) context.stderr.write(warning)
-  const { unordered, ...objects } = kept.warnings.length > 0 ? convertFile(kept.file, stack) : converted
+  const isAsConverted = kept.warnings.length === 0 && sharing === noSharing
+  const { unordered, ...objects } = isAsConverted ? converted : convertFile(sharing.adapt(kept.file), stack)
+  sharing.applyTo(unordered)
   shipment?.mountIn(unordered)
   const there = new Map(present.map((service) => [service.Spec?.Name ?? '', service]))
   const specs = inStartOrder(
@@ -129,7 +136,7 @@ export async function prepareStack(
     ),
   )
   const targets = specs.map((spec): Target => ({ spec, present: there.get(spec.Name ?? ''), unpinned: [] }))
-  const notes = [...(shipment?.notes ?? [])]
+  const notes = [...(shipment?.notes ?? []), ...sharing.notes]
   if (options.hasDefaults) {
     notes.push(...(await applyComposeMeaning(context, { stack, isCopy: options.isCopy ?? false }, kept.file, targets)))
     for (const data of [objects.secrets, objects.configs]) allowEmptyData(data)

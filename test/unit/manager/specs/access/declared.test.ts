@@ -5,6 +5,7 @@ import { fileRule } from '#manager/specs/access/objects.js'
 import type { Rule } from '#manager/specs/access/rules.js'
 import { serviceRule } from '#manager/specs/access/service-rules.js'
 import { allowableFields } from '#model/access/grant.js'
+import { sharedNetworkLabel } from '#model/containers/shared-namespaces.js'
 import type { Fields } from '#model/schema/message.js'
 import { configSpec, secretSpec } from '#model/secret.js'
 import { serviceSpec } from '#model/service.js'
@@ -40,8 +41,8 @@ describe('the access of deployers', () => {
     )
     // It only spares a build of the deployer's own stack, and a rollback has to bring it back.
     await control.createService(specOf({ labels: { [buildInputsLabel]: 'x' } }, 'app', 'built'), ci)
-    // The labels about project paths allow nothing: the mounts themselves still need their grants.
-    const open: string[] = [buildInputsLabel, projectPathsLabel, replacedPathLabel]
+    // The labels about project paths and shared networks allow nothing: mounts and joins still need their grants.
+    const open: string[] = [buildInputsLabel, projectPathsLabel, replacedPathLabel, sharedNetworkLabel]
     const closed = ownLabels.filter(({ label }) => !open.includes(label))
     for (const { label } of [...closed, { label: 'skep.future' }, { label: 'SKEP_backup.to' }])
       assert.match(

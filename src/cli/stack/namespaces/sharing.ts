@@ -1,0 +1,89 @@
+/* In a stack of `skep deploy`, `network_mode`, `pid` and `ipc` with `service:` work as under Compose. */
+import type { Service } from '#compose/specification.js'
+import type { EngineApi } from '#client/engine.js'
+import { namespaceKinds } from '#model/containers/shared-namespaces.js'
+import type { SwarmService } from '#model/engine-api/extensions.js'
+import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { isAtLeast } from '#model/release.js'
+import { composeRuleSince } from '#model/stacks/stack-defaults.js'
+import type { StackFile } from '../load.js'
+import { scopedName } from '../names.js'
+import { ownerKeys, withoutJoins } from './joined-file.js'
+import { findJoins, namespaceKeys, type Join } from './joins.js'
+
+/** How the services of a file share namespaces. */
+export interface Sharing {
+  /** The file to make the specs from. */
+  adapt(file: StackFile): StackFile
+  /** Completes those specs. */
+  applyTo(specs: readonly ServiceSpec[]): void
+  /** Sentences for the plan. */
+  notes: string[]
+}
+
+/** For a stack that ignores these keys. */
+export const noSharing: Sharing = { adapt: (file) => file, applyTo: () => undefined, notes: [] }
+
+/** `deployed` has the stack's services by their keys. Throws `invalid` for a namespace that cannot be joined. */
+export async function planSharing(
+  api: EngineApi,
+  stack: string,
+  file: StackFile,
+  deployed: ReadonlyMap<string, SwarmService>,
+): Promise<Sharing> {
+  const joins = findJoins(file)
+  if (joins.size === 0) return noSharing
+  // An older node that comes later must not take a service out of its VPN.
+  const isInUse = [...deployed.values()].some(({ Spec }) => Spec?.TaskTemplate?.ContainerSpec?.Skep?.SharedNamespaces)
+  if (!isInUse && (await hasOlderNodes(api))) {
+    const note = `Services share namespaces once all nodes run skep ${composeRuleSince}: upgrade them, and deploy again.`
+    return { ...noSharing, notes: [note] }
+  }
+  return {
+    adapt: (one) => withoutJoins(one, joins),
+    applyTo(specs) {
+      for (const [key, join] of joins) {
+        const container = specs.find(({ Name }) => Name === scopedName(stack, key))?.TaskTemplate?.ContainerSpec
+        if (container) container.Skep = { ...container.Skep, SharedNamespaces: fieldOf(join, file.services[key] ?? {}) }
+      }
+    },
+    notes: [...joins].flatMap(([key, join]) => describeJoin(key, join, file.services[key] ?? {}, deployed.get(key))),
+  }
+}
+
+function fieldOf({ network, pid, ipc }: Join, { depends_on: dependencies = {} }: Service) {
+  const awaitsHealth = [network, pid, ipc].some((owner) => dependencies[owner ?? '']?.condition === 'service_healthy')
+  return {
+    ...(network !== undefined && { Network: network }),
+    ...(pid !== undefined && { Pid: pid }),
+    ...(ipc !== undefined && { Ipc: ipc }),
+    ...(awaitsHealth && { AwaitsHealth: true }),
+  }
+}
+
+/** Says what changes for a service that does not join the namespace yet. */
+function describeJoin(key: string, join: Join, service: Service, present: SwarmService | undefined): string[] {
+  const before = present?.Spec?.TaskTemplate?.ContainerSpec?.Skep?.SharedNamespaces
+  const notes: string[] = []
+  if (present && !before) {
+    const keys = namespaceKinds.flatMap((kind) => (join[kind] ? `${namespaceKeys[kind]}: service:${join[kind]}` : []))
+    const reach = join.network === undefined ? '' : ` Others reach it by the name ${join.network}, no longer as ${key}.`
+    notes.push(`${key} restarts, because "${keys.join('" and "')}" now takes effect, as under Compose.${reach}`)
+  }
+  if (join.network === undefined || before?.Network === join.network) return notes
+  if (service.ports?.length || service['x-http']?.length)
+    notes.push(`${join.network} gets the ports and routes of ${key}, which is in its network.`)
+  const unused = ownerKeys.filter((one) => service[one] !== undefined)
+  if (unused.length > 0) notes.push(`Ignoring ${unused.join(', ')} of ${key}: set them for ${join.network} instead.`)
+  return notes
+}
+
+/** A user who may not see the nodes knows only this daemon. If a manager is older, the leader then refuses. */
+async function hasOlderNodes(api: EngineApi): Promise<boolean> {
+  const nodes = await api.nodes.list({}).catch(() => [])
+  const versions = nodes.flatMap(({ Description, Status, Spec }) =>
+    Status?.State === 'down' && Spec?.Role !== 'manager' ? [] : (Description?.Engine?.EngineVersion ?? []),
+  )
+  if (versions.length === 0) versions.push((await api.system.info()).ServerVersion ?? '')
+  return versions.some((version) => !isAtLeast(version, composeRuleSince))
+}
