@@ -223,6 +223,8 @@ export class ContainerController implements Controller {
       await this.retireEnded(id)
       // Programs end with 0 when they are asked to stop, although their work is not done.
       if (result.stoppedWithHost) throw new TaskError({ kind: 'host-shut-down' })
+      // A power cut is no crash of the program: Compose's container just starts again.
+      if (this.task.hasDefaults && this.hasEndedUnseen(result.exitCode)) throw new TaskError({ kind: 'host-shut-down' })
       if (result.exitCode !== 0) throw await this.exitError(id, result.exitCode, result.error)
     } finally {
       ended.abort(new TaskError('the wait is over'))
@@ -236,7 +238,7 @@ export class ContainerController implements Controller {
     const id = container.Id as string
     const { exitCode, stoppedWithHost } = await engine.waitForEnd(id, () => undefined, signal)
     // Nobody knows how long the host was off, and what runs elsewhere by now.
-    if (stoppedWithHost || (!this.wasUp && exitCode === exitCodeUnknown)) return false
+    if (stoppedWithHost || this.hasEndedUnseen(exitCode)) return false
     try {
       await mountVolumes(this.task, volumes, signal)
       await this.data.checkBeforeStart(this.task)
@@ -460,6 +462,11 @@ export class ContainerController implements Controller {
         throw new TaskError(`the signature of ${ref} cannot be verified: ${messageOf(thrown)}`)
       }
     }
+  }
+
+  /** Whether the container has ended before this run of the daemon, and nobody has recorded how. */
+  private hasEndedUnseen(exitCode: number): boolean {
+    return !this.wasUp && exitCode === exitCodeUnknown
   }
 
   private async startOnce(id: string): Promise<void> {

@@ -90,6 +90,14 @@ describe('the container controller', () => {
     await assert.rejects(controllerOf().wait(never, unchanged), { message: 'the host was shut down' })
   })
 
+  it('takes a power cut for a shutdown of the host, if the task has the defaults', async () => {
+    await running()
+    engine.exit(name, 255)
+    const wait = (over: Partial<Task>) => controllerOf(taskOf('t', over)).wait(never, unchanged)
+    await assert.rejects(wait({ hasDefaults: true }), { message: 'the host was shut down' })
+    await assert.rejects(wait({}), { exitCode: 255 })
+  })
+
   it('rejects a new task on a node that is short of space, but adopts a container that exists', async () => {
     await running()
     deps.spaceProblem = () => Promise.resolve('short of disk space')
