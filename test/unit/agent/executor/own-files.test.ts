@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { hasReplicaFiles } from '#agent/executor/needed-containers.js'
-import { findOwnFiles } from '#agent/executor/own-files.js'
+import { findOwnFiles } from '#engine/containers/files/own-files.js'
 import type { ServiceId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'

@@ -2,9 +2,9 @@
 import { lstatSync, opendirSync } from 'node:fs'
 import type { Clock } from '#base/clock.js'
 import { TimeSlice } from '#base/time-slice.js'
-import { mountPoints } from '#engine/containers/files/mount-points.js'
-import { ChangingTree } from '#engine/snapshot/changing-tree.js'
-import { osPath, textOf, type ByteString } from '#engine/snapshot/paths.js'
+import { mountPoints } from './mount-points.js'
+import { ChangingTree } from '../../snapshot/changing-tree.js'
+import { osPath, textOf, type ByteString } from '../../snapshot/paths.js'
 import { ownFilesContainersMax, ownFilesSearchMaxMs, weighFiles, type OwnFiles } from '#model/data/own-files.js'
 
 export interface OwnFilesDeps {
