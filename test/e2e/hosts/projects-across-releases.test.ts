@@ -40,6 +40,7 @@ describe('a project that the "skep deploy" of 0.5.0 has deployed on two hosts', 
   let lab: Lab
   let manager: LabHost
   let firstProcesses: string[]
+  let firstHostname: string
 
   const writeProject = (version: number): string => {
     const path = join(lab.folder, 'home', 'compose.yml')
@@ -106,6 +107,7 @@ describe('a project that the "skep deploy" of 0.5.0 has deployed on two hosts', 
     for (const slot of [1, 2]) await runIn(`uploads.${slot}`, `touch /uploads/photo${slot}`)
     await assertUploadsStaySplit()
     firstProcesses = await listProcesses()
+    firstHostname = await runIn('notes', 'hostname')
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)
@@ -130,10 +132,10 @@ describe('a project that the "skep deploy" of 0.5.0 has deployed on two hosts', 
     assert.deepEqual(await listProcesses(), firstProcesses)
   })
 
-  it("keeps the anonymous volumes and a container's own file through a crash", async () => {
+  it("keeps the anonymous volumes, the host name and a container's own file through a crash", async () => {
     await Promise.all(dataOwners.map((name) => exitWith(name, 3)))
     assert.deepEqual(await readData(), ['first', 'first'])
-    assert.equal(await runIn('notes', 'cat /own-file'), 'mine')
+    assert.equal(await runIn('notes', 'cat /own-file; hostname'), `mine\n${firstHostname}`)
   })
 
   it('keeps the restart rule of a service without "restart"', async () => {
@@ -145,6 +147,7 @@ describe('a project that the "skep deploy" of 0.5.0 has deployed on two hosts', 
     await deploy(2, '--yes')
     assert.doesNotMatch(await deploy(2, '--plan'), /now keep/)
     assert.equal(await runIn('broker', 'echo $VERSION'), '2')
+    assert.equal(await runIn('notes', 'hostname'), firstHostname)
     assert.deepEqual(await readData(), ['first', 'first'])
     await assertUploadsStaySplit()
     await waitForSplitProblem()
