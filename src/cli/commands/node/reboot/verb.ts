@@ -21,7 +21,7 @@ export const reboot = verb({
   name: 'reboot',
   summary: 'Reboot the hosts of nodes over ssh, one at a time',
   details:
-    'Replicas start on other nodes first. A task with a volume is down until its host is back. After a failure, run the same command again to continue.',
+    'Replicas start on other nodes first. A task with a volume, and a single replica of "skep deploy", is down until its host is back. After a failure, run the same command again to continue.',
   usage: 'NODE [NODE...]',
   maxArgs: Infinity,
   flags: {
