@@ -32,7 +32,7 @@ describe('the names and addresses of a deployed stack', function () {
     web: quickService({
       command: serveOn('$$(hostname -i)'),
       ports: ['8080:80', { target: 80, published: 8081, mode: 'host' }, '5000:5000/udp', '5001:5001/udp'],
-      'x-http': 'http://web.test=80',
+      'x-http': 'web.test=80 https=off',
       healthcheck: { test: 'wget -qO- http://web/cgi-bin/who', interval: '1s' },
       ...onFirstHost(),
     }),
@@ -60,7 +60,8 @@ describe('the names and addresses of a deployed stack', function () {
     assert.equal(code, 0, stdout + stderr)
     return stdout + stderr
   }
-  const inside = (name: string, line: string): Promise<string> => host.skep('exec', `shop_${name}`, 'sh', '-c', line)
+  const inside = (name: string, line: string): Promise<string> =>
+    host.skep('service', 'exec', `shop_${name}`, 'sh', '-c', line)
   async function inspect(name: string): Promise<ContainerInspectResponse> {
     const [task] = await converged(host, `shop_${name}`, 1)
     return host.getJson(`/containers/${task?.Status.ContainerStatus?.ContainerID}/json`)
@@ -120,6 +121,8 @@ describe('the names and addresses of a deployed stack', function () {
         const [client, server] = [createSocket('udp4'), createSocket('udp4')]
         sockets.push(client, server)
         const answers: string[] = []
+        const bind = { address: lab.host(2).ipv4, port: 0 }
+        client.bind({ fd: inNetns(lab.host(2).netns, () => openSocket({ protocol: 'udp', family: 4, bind })) })
         client.on('message', (data) => answers.push(String(data))).connect(port, host.ipv4)
         await once(client, 'connect')
         const refused = once(client, 'error')
@@ -133,7 +136,7 @@ describe('the names and addresses of a deployed stack', function () {
           client.send('again')
           return answers[0]
         })
-        assert.equal(seen, client.address().address)
+        assert.equal(seen, lab.host(2).ipv4)
       }
     } finally {
       for (const socket of sockets) socket.close()
