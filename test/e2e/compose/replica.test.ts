@@ -4,8 +4,10 @@ import { join } from 'node:path'
 import { powerCut } from '../../lab/faults.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
-import { containerIds, initSwarm, printLogs, startLab } from '../../lab/swarm.js'
+import { containerIds, initSwarm, printLogs, startLab, startSwarm } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
+import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { skipBecause } from '../../support/skip.js'
 
 /** Each start adds its host name to a file of the container's own, and to one on a tmpfs. */
 const script = 'hostname >> /starts; hostname >> /dev/shm/starts; echo started; exec sleep 1d'
@@ -90,5 +92,34 @@ describe("a replica's host name and own files", function () {
   it('go with their stack', async () => {
     await host.skep('stack', 'rm', 'shop')
     await eventually('no container is left', async () => (await containerIds(host, { all: true })).length === 0)
+  })
+})
+
+describe('a replica that 0.5.0 has started', function () {
+  this.timeout(600_000)
+  let lab: Lab | undefined
+  after(() => lab?.close())
+
+  it('keeps its host name and its files after the upgrade', async function () {
+    if (!isInHistory('0.5.0')) skipBecause(this, 'the upgrade from 0.5.0 needs the git history: git fetch --unshallow')
+    lab = await startSwarm({ hosts: 1, managers: 1, daemon: await earlierDaemon('0.5.0') })
+    const host = lab.host(1)
+    const path = join(host.folder, 'compose.yml')
+    const app = { image: 'busybox', command: ['sh', '-c', script], stop_signal: 'SIGKILL', restart: 'always' }
+    writeFileSync(path, JSON.stringify({ services: { app } }))
+    await host.skep('deploy', '--yes', '-f', path, 'shop')
+    const [first = ''] = await containerIds(host)
+    await host.upgrade()
+    await host.skep('kill', first)
+    const starts = await eventually(
+      'the next container has started',
+      async () => {
+        const [id] = await containerIds(host)
+        const hasStarted = id !== undefined && id !== first && (await host.skep('logs', id)).includes('started')
+        return hasStarted && host.skep('exec', id, 'cat', '/starts')
+      },
+      { timeoutMs: 90_000 },
+    )
+    assert.deepEqual(starts.trim().split('\n'), Array(2).fill(first.slice(0, 12)))
   })
 })
