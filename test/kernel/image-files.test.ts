@@ -57,6 +57,7 @@ describe("an image's files in a volume", () => {
 
   for (const [what, change] of Object.entries({
     changed: () => write(volume, { 'lib/same.js': 'rows' }),
+    'begun a journal for': () => write(volume, { 'lib/index.js-wal': 'rows' }),
     removed: () => fs.rmSync(join(volume, 'kind')),
   }))
     it(`all stay once the program has ${what} one`, async () => {
@@ -65,6 +66,29 @@ describe("an image's files in a volume", () => {
       assert.equal(await follow('v2'), 'kept')
       assert.deepEqual(read(), before)
     })
+
+  describe('that a package manager has installed', () => {
+    const followPackages = (image: string): Promise<string> =>
+      followImage(volume, join(root, image, 'node_modules'), image)
+    const generated = { 'lib/index.js': 'generated', 'new/deep/come.js': 'installed', '.cache/entry': 'mine' }
+
+    for (const isKnown of [true, false])
+      it(`follow the next image although the program has changed them ${isKnown ? 'since' : 'before'} the first look`, async () => {
+        build('p1/node_modules', first)
+        build('p2/node_modules', second)
+        fs.rmSync(join(root, 'volume', imageFilesRecord))
+        if (isKnown) await followPackages('p1')
+        write(volume, generated)
+        if (!isKnown) await followPackages('p1')
+        assert.deepEqual(read(), { ...first, ...generated })
+        assert.deepEqual(
+          [await holdsOnlyOtherImage(volume, 'p1'), await holdsOnlyOtherImage(volume, 'p2')],
+          [false, true],
+        )
+        assert.equal(await followPackages('p2'), 'replaced')
+        assert.deepEqual(read(), { ...second, '.cache/entry': 'mine' })
+      })
+  })
 
   it('stay if the next image has none', async () => {
     assert.equal(await followImage(volume, undefined, 'empty'), 'same')

@@ -1,11 +1,11 @@
 /*
  * Keeps the files that an image has put into a volume in step with later images, so that code such as `node_modules` does
  * not go stale. Once a program has changed or removed one of these files, all of them are its data, and stay as they are.
- * Files that a program has added always stay.
+ * Only installed packages follow even then. Files that a program has added stay.
  */
 import { constants, lstatSync, readdirSync, readlinkSync, type BigIntStats } from 'node:fs'
 import { open, readFile, rmdir, unlink } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { errnoOf } from '#base/errors.js'
 import { writeFileAtomic } from '#sys/atomic-file.js'
 import { copyTree } from './copy-tree.js'
@@ -14,6 +14,9 @@ import { syncFileSystem } from '../kernel/files.js'
 
 /** Beside a volume's directory. A volume that arrives without it is recognized by its files. */
 export const imageFilesRecord = 'image-files.json'
+
+/** Package managers install into these. Programs write there too, as `prisma generate` does, but keep no data in a package. */
+const packageDirectories = ['node_modules', 'vendor', 'site-packages', '.venv', 'venv']
 
 /** A larger directory counts as data. */
 const entriesMax = 500_000
@@ -30,6 +33,7 @@ interface ImageFiles {
   entries: Entry[]
   /** Set while the files are replaced. They are then in any state, and no program has seen them. */
   isChanging?: true
+  hasPackages?: boolean
 }
 
 /** `kept` means that the image has other files than the one before, and that the program has changed these. */
@@ -44,16 +48,12 @@ export async function hasFollowed(folder: string, imageId: string): Promise<bool
   return known?.imageId === imageId && !known.isChanging
 }
 
-/** Whether the volume has the files of an image other than this one, and nothing that a program has written. */
+/** Whether the volume has the files of an image other than this one, and no data. */
 export async function holdsOnlyOtherImage(folder: string, imageId: string): Promise<boolean> {
   const known = await readRecord(folder)
-  if (!known || known.imageId === imageId || !hasFiles(known.entries) || !isUntouched(folder, known.entries))
-    return false
-  const owned = new Set(known.entries.map(([path]) => path))
-  const folders = known.entries.flatMap(([path, look]) => (look === directory ? `${path}/` : []))
-  return ['', ...folders].every((prefix) =>
-    readdirSync(pathIn(folder, prefix), 'latin1').every((name) => owned.has(prefix + name)),
-  )
+  if (!known || known.imageId === imageId || !hasFiles(known.entries)) return false
+  if (known.hasPackages) return true
+  return isUntouched(folder, known.entries) && listAdded(folder, known.entries).length === 0
 }
 
 /** `source` is the image's directory, if it has one. After an interruption, the next call repairs the volume. */
@@ -61,23 +61,25 @@ export async function followImage(folder: string, source: string | undefined, im
   const known = await readRecord(folder)
   const old = known?.entries ?? []
   const next = source === undefined ? [] : listEntries(source)
+  const hasPackages = packageDirectories.includes(basename(source ?? ''))
   const save = (record: Omit<ImageFiles, 'imageId'>): Promise<void> =>
-    writeFileAtomic(recordPathOf(folder), JSON.stringify({ imageId, ...record }))
+    writeFileAtomic(recordPathOf(folder), JSON.stringify({ imageId, hasPackages, ...record }))
   const isChanging = known?.isChanging === true
-  const differs = hasFiles(old) && hasFiles(next) && JSON.stringify(old) !== JSON.stringify(next)
-  if (!isChanging && !(differs && isUntouched(folder, old))) {
-    const isOfImage = hasFiles(next) && isUntouched(folder, next)
+  const isComparable = hasPackages ? known !== undefined : hasFiles(old)
+  const differs = isComparable && hasFiles(next) && JSON.stringify(old) !== JSON.stringify(next)
+  if (!isChanging && !(differs && (hasPackages || (isUntouched(folder, old) && !hasJournal(folder, old))))) {
+    const isOfImage = hasFiles(next) && (hasPackages || isUntouched(folder, next))
     await save({ entries: isOfImage ? next : old })
     return differs && !isOfImage ? 'kept' : 'same'
   }
 
   const owned = new Set(old.map(([path]) => path))
-  const entries = withoutTaken(folder, next, owned)
+  const entries = hasPackages ? next : withoutTaken(folder, next, owned)
   const [before, after] = [old, entries].map((some) => new Set(isChanging ? [] : some.map(identify)))
   const obsolete = old.filter((entry) => !after?.has(identify(entry)))
   const missing = entries.filter((entry) => !before?.has(identify(entry)))
   await save({ entries: [...old, ...missing], isChanging: true })
-  await removeEntries(folder, obsolete)
+  await removeEntries(folder, hasPackages ? [...obsolete, ...missing] : obsolete)
   if (source !== undefined) await copyTree(source, folder, withParents(missing))
   await syncFileSystem(folder)
   await save({ entries })
@@ -134,6 +136,23 @@ function findLook(folder: string, path: string): string | undefined {
 
 function isUntouched(folder: string, entries: readonly Entry[]): boolean {
   return entries.every(([path, look]) => findLook(folder, path) === look)
+}
+
+/** What the program has added to the directories of an untouched image. */
+function listAdded(folder: string, entries: readonly Entry[]): string[] {
+  const owned = new Set(entries.map(([path]) => path))
+  const folders = entries.flatMap(([path, look]) => (look === directory ? `${path}/` : []))
+  return ['', ...folders].flatMap((prefix) =>
+    readdirSync(pathIn(folder, prefix), 'latin1')
+      .map((name) => prefix + name)
+      .filter((path) => !owned.has(path)),
+  )
+}
+
+/** SQLite may have all changes of `app.db` in `app.db-wal`, and would apply them to any file of that name. */
+function hasJournal(folder: string, entries: readonly Entry[]): boolean {
+  const files = new Set(entries.flatMap(([path, look]) => (look === directory ? [] : path)))
+  return listAdded(folder, entries).some((path) => files.has(path.replace(/[-.]\w+$/, '')))
 }
 
 /** Leaves out the entries in whose place the program has put something, and all below them. */
