@@ -1,3 +1,4 @@
+import { volumeLocationId } from '#model/data/volume-location.js'
 import type { AskDeps } from '#model/questions/question.js'
 import type { ServiceId, TaskId } from '#model/ids.js'
 import { Availability, NodeState, type Node } from '#model/node.js'
@@ -402,6 +403,7 @@ export class ServiceLoop implements LoopHandler {
       node: (id) => tx.get('node', id),
       restarts: (slot) => this.restarts.history.get(service.id, slot),
       slotWithVolume: (name) => ownLocation(tx, service, name)?.slot,
+      hasHadVolume: (name) => tx.get('volumeLocation', volumeLocationId(name, service.spec.name)) !== undefined,
       hasDirectory: (task) => isAtDirectoryHome(tx, task),
       staysForMove: (task) => staysForMove(tx, task) || staysForPaths(tx, task),
       isMigrating: (task) => isMigrating(tx, service, task),

@@ -14,6 +14,7 @@ import type { Plan, ServiceView, Step } from '../plan.js'
 import { updatableTasks } from '../restart/policy.js'
 import { groupBySlot, isDraining, isOver, type Slot } from '../slots.js'
 import { takesOverFrom } from '../update/order.js'
+import { slotsToFill } from './slot-order.js'
 
 /** An occupied slot: it has tasks that should run, or one that ended for good. `all` includes its history. */
 interface LiveSlot {
@@ -57,7 +58,8 @@ export function reconcileReplicated(view: ServiceView): Plan {
   const filled = new Set<number>()
   if (live.length < replicas) {
     const taken = new Set(live.map(({ slot }) => slot))
-    for (let slot = 1; filled.size < replicas - live.length; slot++) {
+    for (const slot of slotsToFill(view)) {
+      if (filled.size === replicas - live.length) break
       if (taken.has(slot)) continue
       filled.add(slot)
       steps.push({ kind: 'create', place: { slot }, cause: `slot ${slot} of ${replicas} is empty` })
