@@ -4,6 +4,7 @@
  */
 import { deepEqual } from '../schema/equality.js'
 import type { Service, ServiceSpec } from '../service.js'
+import { stackLabel } from '../stacks/stack.js'
 import { isSamePlace, isSameProgram, mayHoldState, placeOfVolume, type WrittenMount } from './data-writer.js'
 import { isDatabaseRoot, runsDatabaseServer } from './databases.js'
 import { volumeUserOf } from './local-volumes.js'
@@ -29,6 +30,9 @@ function areServers(a: ServiceSpec, ofA: WrittenMount, b: ServiceSpec, ofB: Writ
   const [isServerA, isServerB] = [a, b].map((spec) => runsDatabaseServer(spec, spec.defaults?.image))
   const areAtRoots = isDatabaseRoot(a, ofA.target) && isDatabaseRoot(b, ofB.target)
   if (areAtRoots && ((isServerA && (isServerB || isUnknown(b))) || (isServerB && isUnknown(a)))) return true
+  // One file shares a volume on purpose, often between a server and a worker that differ only in a variable.
+  const stack = a.labels[stackLabel]
+  if (!areAtRoots && stack !== undefined && stack === b.labels[stackLabel]) return false
   const writerOf = ({ task }: ServiceSpec) => ({ image: task.container?.image ?? '', service: '', mounts: [] })
   return (
     ofA.target === ofB.target &&

@@ -75,6 +75,13 @@ describe('two stacks with the same files', () => {
     assert.match(await apply('shop', postgres), /staging_db and shop_db would open the database/)
   })
 
+  it("are not confused with one file's server and worker, which a variable tells apart", async () => {
+    const part = (role: string): Part => ({ image: 'photos:1', mounts: at('/data'), container: { env: [role] } })
+    const request = projects.request({ server: part('ROLE=api'), worker: part('ROLE=jobs') })
+    const services = request.services.map((spec) => withNotedFacts(spec, { image: serves('/data') }))
+    assert.deepEqual((await projects.swarm.control.apply({ ...request, services })).errors, [])
+  })
+
   it('stay deployable if they share the files already', async () => {
     for (const stack of ['shop', 'staging']) assert.equal(await apply(stack, postgres, { defaults: false }), '')
     for (const stack of ['shop', 'staging'])
