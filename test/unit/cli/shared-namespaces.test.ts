@@ -67,4 +67,13 @@ describe('shared namespaces in a Compose file', () => {
     await assert.rejects(plan({ web: { network_mode: 'service:off' } }), /the profile of off is not active/)
     await assert.rejects(plan({ web: { container_name: 'w', ipc: 'container:w' } }), /web joins web/)
   })
+
+  it('leave a service that runs outside as it is, if its owner is missing', async () => {
+    const services = { web: { network_mode: 'service:off' } }
+    const { shared, notes, file } = await plan(services, { web: {} })
+    assert.deepEqual([shared, file.services], [undefined, services])
+    assert.match(notes.join(), /^web goes on without "network_mode", .* the profile of off is not active/)
+    const ContainerSpec = { Skep: { SharedNamespaces: { Network: 'off' } } }
+    await assert.rejects(plan(services, { web: { Spec: { TaskTemplate: { ContainerSpec } } } }), /not active/)
+  })
 })

@@ -31,13 +31,13 @@ export async function planSharing(
   file: StackFile,
   deployed: ReadonlyMap<string, SwarmService>,
 ): Promise<Sharing> {
-  const joins = findJoins(file)
-  if (joins.size === 0) return noSharing
+  const { joins, notes } = findJoins(file, (key) => deployed.has(key) && !sharedBy(deployed.get(key)))
+  if (joins.size === 0) return { ...noSharing, notes }
   // An older node that comes later must not take a service out of its VPN.
-  const isInUse = [...deployed.values()].some(({ Spec }) => Spec?.TaskTemplate?.ContainerSpec?.Skep?.SharedNamespaces)
+  const isInUse = [...deployed.values()].some(sharedBy)
   if (!isInUse && (await hasOlderNodes(api))) {
     const note = `Services share namespaces once all nodes run skep ${composeRuleSince}: upgrade them, and deploy again.`
-    return { ...noSharing, notes: [note] }
+    return { ...noSharing, notes: [...notes, note] }
   }
   return {
     adapt: (one) => withoutJoins(one, joins),
@@ -47,9 +47,15 @@ export async function planSharing(
         if (container) container.Skep = { ...container.Skep, SharedNamespaces: fieldOf(join, file.services[key] ?? {}) }
       }
     },
-    notes: [...joins].flatMap(([key, join]) => describeJoin(key, join, file.services[key] ?? {}, deployed.get(key))),
+    notes: [
+      ...notes,
+      ...[...joins].flatMap(([key, join]) => describeJoin(key, join, file.services[key] ?? {}, deployed.get(key))),
+    ],
   }
 }
+
+const sharedBy = (service: SwarmService | undefined) =>
+  service?.Spec?.TaskTemplate?.ContainerSpec?.Skep?.SharedNamespaces
 
 function fieldOf({ network, pid, ipc }: Join, { depends_on: dependencies = {} }: Service) {
   const awaitsHealth = [network, pid, ipc].some((owner) => dependencies[owner ?? '']?.condition === 'service_healthy')
@@ -63,7 +69,7 @@ function fieldOf({ network, pid, ipc }: Join, { depends_on: dependencies = {} }:
 
 /** Says what changes for a service that does not join the namespace yet. */
 function describeJoin(key: string, join: Join, service: Service, present: SwarmService | undefined): string[] {
-  const before = present?.Spec?.TaskTemplate?.ContainerSpec?.Skep?.SharedNamespaces
+  const before = sharedBy(present)
   const notes: string[] = []
   if (present && !before) {
     const keys = namespaceKinds.flatMap((kind) => (join[kind] ? `${namespaceKeys[kind]}: service:${join[kind]}` : []))

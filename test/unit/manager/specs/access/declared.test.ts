@@ -6,6 +6,7 @@ import type { Rule } from '#manager/specs/access/rules.js'
 import { serviceRule } from '#manager/specs/access/service-rules.js'
 import { allowableFields } from '#model/access/grant.js'
 import { sharedNetworkLabel } from '#model/containers/shared-namespaces.js'
+import { volumesFromLabel } from '#model/data/default-volumes.js'
 import type { Fields } from '#model/schema/message.js'
 import { configSpec, secretSpec } from '#model/secret.js'
 import { serviceSpec } from '#model/service.js'
@@ -41,8 +42,14 @@ describe('the access of deployers', () => {
     )
     // It only spares a build of the deployer's own stack, and a rollback has to bring it back.
     await control.createService(specOf({ labels: { [buildInputsLabel]: 'x' } }, 'app', 'built'), ci)
-    // The labels about project paths and shared networks allow nothing: mounts and joins still need their grants.
-    const open: string[] = [buildInputsLabel, projectPathsLabel, replacedPathLabel, sharedNetworkLabel]
+    // The labels about project paths, shared networks and volumes_from allow nothing: mounts and joins still need their grants.
+    const open: string[] = [
+      buildInputsLabel,
+      projectPathsLabel,
+      replacedPathLabel,
+      sharedNetworkLabel,
+      volumesFromLabel,
+    ]
     const closed = ownLabels.filter(({ label }) => !open.includes(label))
     for (const { label } of [...closed, { label: 'skep.future' }, { label: 'SKEP_backup.to' }])
       assert.match(
