@@ -18,6 +18,7 @@ import { shownLabel } from '#model/settings/advice.js'
 import { ownLabels } from '#model/settings/own-labels.js'
 import type { DeclaredLabel } from '#model/settings/setting.js'
 import { settings } from '#model/settings/settings.js'
+import { allowedDifferences } from '#test/compose-check/deploy/allowed-differences.js'
 import { fakeDeps } from '#test/support/api/fake-backends.js'
 import { apiFieldsPage } from './api-fields.js'
 import { clientPage } from './client-reference.js'
@@ -33,6 +34,7 @@ export const pageUpdates: Readonly<Record<string, Update>> = {
   'docs/reference/api-fields.md': apiFieldsPage,
   'docs/reference/api-routes.md': replaceTable(routesTable),
   'docs/reference/client.md': clientPage,
+  'docs/reference/compose-differences.md': replaceTable(differencesTable),
   'docs/reference/compose.schema.json': composeSchemaText,
   'docs/reference/configuration.md': replaceTable(unsupportedSettingsTable),
   'docs/reference/labels.md': replaceTable(labelsTable),
@@ -45,6 +47,11 @@ function replaceTable(update: Update): Update {
     if (!generatedTable.test(page)) throw new Error(`"${page.split('\n', 1)[0]}" has no table for \`npm run docs\``)
     return page.replace(generatedTable, update)
   }
+}
+
+function differencesTable(): string {
+  const rows = allowedDifferences.map(({ compose, skep, reason }) => [compose, skep, reason])
+  return formatTable(['`docker compose up`', '`skep deploy`', 'why, and what to do'], rows)
 }
 
 function programsTable(): string {

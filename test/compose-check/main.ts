@@ -1,14 +1,17 @@
 /**
- * Plays seeded commands and edits with docker compose and with `skep compose`, and compares what they do. See
+ * Plays seeded projects with docker compose, and compares `skep compose` or `skep deploy` with it. See
  * `docs/internals/testing.md`.
- *     npm run compose-check -- [--first 1] [--seeds 200] [--seed N]... [--jobs 2] [--skep PROGRAM]
+ *     npm run compose-check -- [compose | deploy] [--first 1] [--seeds 200] [--seed N]... [--jobs 2] [--skep PROGRAM]
  */
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { checkSeed, dockerCompose, startCheckLab } from './check.js'
+import { dockerCompose } from './check.js'
+import { runComposeSeeds } from './run-compose.js'
+import { runDeploySeeds } from './run-deploy.js'
 
-const { values } = parseArgs({
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
   options: {
     first: { type: 'string', default: '1' },
     seeds: { type: 'string', default: '200' },
@@ -17,36 +20,17 @@ const { values } = parseArgs({
     skep: { type: 'string' },
   },
 })
+const command = positionals.join(' ') || 'compose'
+if (command !== 'compose' && command !== 'deploy')
+  throw new Error(`cannot compare "${command}": name compose or deploy`)
+if (command === 'deploy' && values.skep !== undefined)
+  throw new Error('--skep is only for compose: set SKEP_DIST to the directory of another build')
 if (!existsSync(dockerCompose)) throw new Error(`${dockerCompose} is missing: run npm run setup -- --long`)
-const jobs = Number(values.jobs)
 const queue =
   values.seed?.map(Number) ?? Array.from({ length: Number(values.seeds) }, (_, index) => Number(values.first) + index)
-const totals = { seeds: 0, steps: 0, failed: 0 }
-const endedEarly = new Map<string, number>()
 // The seeds that are under way are finished, so that the lab is removed in order.
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => queue.splice(0))
 
-const lab = await startCheckLab(jobs)
-try {
-  await Promise.all(
-    Array.from({ length: jobs }, async (_, job) => {
-      const options = { job, ...(values.skep !== undefined && { skep: resolve(values.skep) }) }
-      for (let seed = queue.shift(); seed !== undefined; seed = queue.shift()) {
-        const { steps, endedBy, report } = await checkSeed(lab, seed, options)
-        totals.seeds++
-        totals.steps += steps
-        const hasFailed = report !== undefined && endedBy === undefined
-        if (hasFailed) totals.failed++
-        if (endedBy !== undefined) endedEarly.set(endedBy, (endedEarly.get(endedBy) ?? 0) + 1)
-        if (report !== undefined && (hasFailed || values.seed)) console.log(report)
-        if (!hasFailed)
-          console.log(`seed ${seed}: ${steps} steps${endedBy === undefined ? '' : `, ended by: ${endedBy}`}`)
-      }
-    }),
-  )
-} finally {
-  await lab.close()
-}
-for (const [name, count] of endedEarly) console.log(`${count} seeds ended early by: ${name}`)
-console.log(`${totals.seeds} seeds, ${totals.steps} steps, ${totals.failed} failed`)
-process.exitCode = totals.failed === 0 && totals.seeds > 0 ? 0 : 1
+const options = { queue, jobs: Number(values.jobs), isReplay: values.seed !== undefined }
+const program = values.skep === undefined ? undefined : resolve(values.skep)
+process.exitCode = (await (command === 'deploy' ? runDeploySeeds(options) : runComposeSeeds(options, program))) ? 0 : 1

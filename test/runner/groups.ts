@@ -83,10 +83,14 @@ function isShort(job: Job): boolean {
   return everydaySuites.includes(job.suite.name) && !job.files.some((file) => longFiles.includes(file))
 }
 
-/** One short real run each of the tutorial, an undo, a recovery and an upgrade. */
-export const gateLabs = ['manual/tutorial', 'backups/data-rollback', 'backups/recovery', 'hosts/upgrade'].map(
-  (name) => `test/e2e/${name}.test.ts`,
-)
+/** One short real run each of the tutorial, an undo, a recovery, an upgrade and the comparison with docker compose. */
+export const gateLabs = [
+  'manual/tutorial',
+  'backups/data-rollback',
+  'backups/recovery',
+  'hosts/upgrade',
+  'compose/deploy-check',
+].map((name) => `test/e2e/${name}.test.ts`)
 
 /** The gate is this fixed list, whatever a commit changes. The planted faults test the simulation, not the product. */
 function isInGate(job: Job): boolean {

@@ -10,7 +10,7 @@ const names = (jobs: Job[]): string[] => jobs.map(({ name }) => name).sort()
 describe('the choice of tests', () => {
   const [short, long, all] = [groups.short(), groups.long(), groups.all()]
 
-  it('has the short run, all unit and kernel tests and four other labs in the gate', () => {
+  it('has the short run, all unit and kernel tests and five other labs in the gate', () => {
     const gate = names(groups.gate())
     const wanted = [...names([...short, ...['unit', 'kernel', 'generated'].flatMap(listJobs)]), ...gateLabs]
     assert.deepEqual(
