@@ -76,8 +76,11 @@ export function mounts(input: MountInput): OciMount[] {
 function shm(hostConfig: HostConfig, choice: SharedMemory): OciMount[] {
   const options = ['nosuid', 'noexec', 'nodev']
   if (choice === 'none') return []
-  if (choice !== 'own')
-    return [{ destination: '/dev/shm', type: 'bind', source: choice.path, options: ['rbind', 'rprivate', ...options] }]
+  if (choice !== 'own') {
+    // With `--ipc host`, programs share the host's directory as it is, and some map code from it.
+    const flags = choice.path === '/dev/shm' ? [] : options
+    return [{ destination: '/dev/shm', type: 'bind', source: choice.path, options: ['rbind', 'rprivate', ...flags] }]
+  }
   const bytes = hostConfig.ShmSize || defaultShmBytes
   return [
     { destination: '/dev/shm', type: 'tmpfs', source: 'shm', options: [...options, 'mode=1777', `size=${bytes}`] },

@@ -113,3 +113,13 @@ describe('a recursively read-only mount', () => {
     assert.deepEqual(options, ['rbind', 'rprivate', 'ro', 'rro'])
   })
 })
+
+describe('shared memory', () => {
+  it("keeps the flags of the host's directory, and is not executable otherwise", () => {
+    const optionsOf = (path: string): readonly string[] | undefined =>
+      mounts({ hostConfig: {}, mounts: [], shm: { path } }).find(({ destination }) => destination === '/dev/shm')
+        ?.options
+    assert.deepEqual(optionsOf('/dev/shm'), ['rbind', 'rprivate'])
+    assert.ok(optionsOf('/run/skep/shm')?.includes('noexec'))
+  })
+})
