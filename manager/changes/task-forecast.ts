@@ -1,10 +1,10 @@
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
-import { volumeLocationId } from '#model/data/volume-location.js'
 import { UpdateState, type Service } from '#model/service.js'
 import { restartsAfter } from '#model/services/restarts.js'
 import type { Task } from '#model/task.js'
+import { listSlotsWithDefaultVolumes } from '../data/rules/slot-order.js'
 import { isAtDirectoryHome } from '../data/rules/directory-homes.js'
 import { ownLocation } from '../data/rules/volume-homes.js'
 import { chooseCanarySlots } from '../orchestrator/canary/slots.js'
@@ -130,7 +130,7 @@ function forecastService(tx: ReadTx, service: Service, { ids, clock }: { ids: Id
     node: (id) => tx.get('node', id),
     restarts: (slot) => supervisor.history.get(service.id, slot),
     slotWithVolume: (name) => ownLocation(tx, service, name)?.slot,
-    hasHadVolume: (name) => tx.get('volumeLocation', volumeLocationId(name, service.spec.name)) !== undefined,
+    slotsWithDefaultVolumes: () => listSlotsWithDefaultVolumes(tx, service),
     hasDirectory: (task) => isAtDirectoryHome(tx, task),
     isMigrating: (task) => isMigrating(tx, service, task),
   })

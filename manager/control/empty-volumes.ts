@@ -12,6 +12,7 @@ import { isPlaced } from '#model/task.js'
 import type { ChangeDeps } from './deps.js'
 import { findOutsideWriters } from './outside-writers.js'
 import { findPresentVolumes, nodesMax, slotsMax, type PresentVolume, type VolumesByNode } from './present-volumes.js'
+import { foreseeSlots } from '../data/rules/slot-order.js'
 import { hasVanished } from '../data/rules/vanished-volumes.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { isWellFormed } from '../specs/admit.js'
@@ -138,12 +139,11 @@ function findUses(view: ReadTx, service: WantedService): Use[] {
   const placed = view.tasksByService(service.id).filter(isPlaced)
   const seen = new Set(placed.flatMap((task) => localVolumesOf(task).map(({ name }) => name)))
   const count = Math.min(slotsMax, slotCountOf(service.spec) ?? 1)
-  const slots = new Set(placed.map(({ slot }) => slot))
-  for (let slot = 1; slots.size < count; slot++) slots.add(slot)
+  const slots = foreseeSlots(view, service, new Set(placed.map(({ slot }) => slot)), count)
   const volumeHomes = new VolumeHomes(view, service)
   const uses: Use[] = []
   let allowed: Node[] | undefined
-  for (const slot of [...slots].slice(0, count)) {
+  for (const slot of slots) {
     const task = volumeUserOf(service, slot)
     const homes = volumeHomes.of(task)
     for (const { name: volume } of localVolumesOf(task)) {

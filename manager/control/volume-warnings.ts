@@ -17,6 +17,7 @@ import { isPlaced } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
 import { mention } from '#model/access/mention.js'
+import { foreseeSlots } from '../data/rules/slot-order.js'
 import { describeDirectory, directoryHomeOf } from '../data/rules/directory-homes.js'
 import { homeProblem, waitForHome } from '../data/rules/home-advice.js'
 import { movesConcerning } from '../data/rules/moving-volumes.js'
@@ -243,9 +244,8 @@ function describeStay({ serviceAnnotations, slot }: VolumeUser, homes: readonly 
 /** The slots that the service has, and those that it is about to fill or fills when it wakes. */
 function firstTasks(tx: ReadTx, service: Service): VolumeUser[] {
   const count = Math.min(slotsMax, slotCountOf(service.spec) || countSleepingSlots(service.spec))
-  const slots = new Set(wantedSlots(tx.tasksByService(service.id)))
-  for (let slot = 1; slots.size < count; slot++) slots.add(slot)
-  return [...slots].slice(0, count).map((slot) => volumeUserOf(service, slot))
+  const taken = new Set(wantedSlots(tx.tasksByService(service.id)))
+  return foreseeSlots(tx, service, taken, count).map((slot) => volumeUserOf(service, slot))
 }
 
 function wantedSlots(tasks: readonly { slot: number; desiredState: TaskState }[]): number[] {

@@ -36,8 +36,8 @@ export interface ServiceView {
   restarts(slot: SlotKey): RestartRecord | undefined
   /** The slot that is recorded as the user of this local volume. */
   slotWithVolume(name: string): number | undefined
-  /** Whether this service, or a removed one of its name, has used the local volume. */
-  hasHadVolume?: (name: string) => boolean
+  /** In ascending order, with those that were scaled away. */
+  slotsWithDefaultVolumes?(): number[]
   /** Whether the task is on the node with the directory that the service had as a single replica. */
   hasDirectory?(task: Task): boolean
   /** Whether the task stays on a drained node until its volume has been copied. */

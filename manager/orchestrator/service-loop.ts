@@ -1,4 +1,3 @@
-import { volumeLocationId } from '#model/data/volume-location.js'
 import type { AskDeps } from '#model/questions/question.js'
 import type { ServiceId, TaskId } from '#model/ids.js'
 import { Availability, NodeState, type Node } from '#model/node.js'
@@ -19,6 +18,7 @@ import { StopGate } from './stop-gate.js'
 import { neighbouringIds, type TaskFactory } from './task-factory.js'
 import { UpdateSupervisor } from './update/supervisor.js'
 import { reasonToLeave } from './wanted-stops.js'
+import { listSlotsWithDefaultVolumes } from '../data/rules/slot-order.js'
 import { staysForMove, stopsForMove } from '../data/rules/moving-volumes.js'
 import { isAtDirectoryHome } from '../data/rules/directory-homes.js'
 import { ownLocation } from '../data/rules/volume-homes.js'
@@ -403,7 +403,7 @@ export class ServiceLoop implements LoopHandler {
       node: (id) => tx.get('node', id),
       restarts: (slot) => this.restarts.history.get(service.id, slot),
       slotWithVolume: (name) => ownLocation(tx, service, name)?.slot,
-      hasHadVolume: (name) => tx.get('volumeLocation', volumeLocationId(name, service.spec.name)) !== undefined,
+      slotsWithDefaultVolumes: () => listSlotsWithDefaultVolumes(tx, service),
       hasDirectory: (task) => isAtDirectoryHome(tx, task),
       staysForMove: (task) => staysForMove(tx, task) || staysForPaths(tx, task),
       isMigrating: (task) => isMigrating(tx, service, task),

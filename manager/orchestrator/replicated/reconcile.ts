@@ -9,12 +9,12 @@ import { clusterOf } from '#model/services/service-cluster.js'
 import { isPrimary } from '#model/services/traffic.js'
 import { labelOf } from '#model/services/spread-preference.js'
 import { TaskState } from '#model/task-state.js'
+import { chooseFreeSlots } from '../../data/rules/slot-order.js'
 import { endOverlap } from '../overlap.js'
 import type { Plan, ServiceView, Step } from '../plan.js'
 import { updatableTasks } from '../restart/policy.js'
 import { groupBySlot, isDraining, isOver, type Slot } from '../slots.js'
 import { takesOverFrom } from '../update/order.js'
-import { slotsToFill } from './slot-order.js'
 
 /** An occupied slot: it has tasks that should run, or one that ended for good. `all` includes its history. */
 interface LiveSlot {
@@ -58,9 +58,7 @@ export function reconcileReplicated(view: ServiceView): Plan {
   const filled = new Set<number>()
   if (live.length < replicas) {
     const taken = new Set(live.map(({ slot }) => slot))
-    for (const slot of slotsToFill(view)) {
-      if (filled.size === replicas - live.length) break
-      if (taken.has(slot)) continue
+    for (const slot of chooseFreeSlots(view.slotsWithDefaultVolumes?.() ?? [], taken, replicas - live.length)) {
       filled.add(slot)
       steps.push({ kind: 'create', place: { slot }, cause: `slot ${slot} of ${replicas} is empty` })
     }

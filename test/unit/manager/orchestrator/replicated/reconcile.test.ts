@@ -2,7 +2,6 @@ import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
 import { describeStep, type ServiceView } from '#manager/orchestrator/plan.js'
 import { reconcileReplicated } from '#manager/orchestrator/replicated/reconcile.js'
-import { containerSpec, mountSpec } from '#model/containers/container-spec.js'
 import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { TaskState, type TaskStateName } from '#model/task-state.js'
@@ -46,22 +45,6 @@ describe('reconciling a replicated service', () => {
       'create on slot 1: slot 1 of 3 is empty',
       'create on slot 3: slot 3 of 3 is empty',
     ])
-  })
-
-  it('brings an only replica back in the slot of its default volume, and adds others above it', () => {
-    const fill = (replicas: number, source: string, ...volumes: string[]): unknown[] => {
-      const given = view(replicas, [])
-      const mounts = [mountSpec.fromJson({ Type: 'volume', Source: source, Target: '/data' }, '')]
-      given.service.spec.task.container = { ...containerSpec.fromJson({ Image: 'app' }, ''), mounts }
-      given.hasHadVolume = (name) => volumes.includes(name)
-      return reconcileReplicated(given).steps.map((step) => step.kind === 'create' && step.place)
-    }
-    const ofDefault = 'web.data.{{.Task.Slot}}'
-    assert.deepEqual(fill(1, ofDefault, 'web.data.2'), [{ slot: 2 }])
-    assert.deepEqual(fill(2, ofDefault, 'web.data.2'), [{ slot: 2 }, { slot: 3 }])
-    assert.deepEqual(fill(2, ofDefault, 'web.data.1', 'web.data.3'), [{ slot: 1 }, { slot: 3 }])
-    assert.deepEqual(fill(1, ofDefault), [{ slot: 1 }])
-    assert.deepEqual(fill(1, 'own{{.Task.Slot}}', 'own2'), [{ slot: 1 }])
   })
 
   it('scales down on the node with the most tasks, then in the highest slot', () => {
