@@ -228,7 +228,12 @@ describe('the loop that follows git repositories', () => {
         tx.update('task', { ...task, status: { ...task.status, container } })
       }
     })
-    assert.equal(await deploy('web:5', '/data'), 'waiting for approval')
+    // The image's volume gets a name, so the next task has it too.
+    assert.equal(await deploy('web:5', '/data'), 'up to date')
+    assert.deepEqual(
+      shop.service('web').spec.task.container?.mounts.map(({ target }) => target),
+      ['/data', '/var/lib/db'],
+    )
   })
 
   it('reports a repository that stays unreadable, and goes on asking it', async () => {
