@@ -115,6 +115,7 @@ function adjustToDefaults(reasons: Map<string, string>, file: StackFile): void {
   for (const [option, reason] of withoutRefusals(file).ignored) reasons.set(option, reason)
   // It tells the defaults that a service gets requests.
   reasons.delete('expose')
+  reasons.delete('use_api_socket')
   // It is Compose's default, and the network is the same without it.
   reasons.delete('networks.driver: bridge')
   if (all.some(({ entrypoint, command }) => entrypoint?.length === 0 && !command?.length))

@@ -72,9 +72,9 @@ export const allowedDifferences: readonly AllowedDifference[] = [
       service?.keys['volumes_from'] !== undefined && /^mount \S*\/db-(secrets|configs)$/.test(fact),
   },
   {
-    compose: 'A `pre_start` with its own image runs as the user of that image.',
+    compose: 'In Compose 5.5, a `pre_start` has the user and the directory of its image.',
     skep: 'It has the `user` and `working_dir` of its service.',
-    reason: "The files that it makes are the service's. Give it `user: root` to change their owner.",
+    reason: "Compose's newer code does the same. Give it `user: root` to change the owner of files.",
     explains: ({ service, fact }) =>
       fact.startsWith('runs pre_start as 0 in / ') &&
       (service?.keys['user'] ?? service?.keys['working_dir']) !== undefined,
@@ -95,9 +95,10 @@ export const allowedDifferences: readonly AllowedDifference[] = [
     reason: 'The path is on the server.',
   },
   {
-    compose: "`/var/run/docker.sock` is Docker's socket, and shows every container of the project.",
-    skep: "It is skep's socket, and shows the containers of one node.",
-    reason: 'skep runs the containers.',
+    compose:
+      "`/var/run/docker.sock` is Docker's socket, and shows every container of the project. `use_api_socket` adds your registry logins.",
+    skep: "It is skep's socket, and shows the containers of one node. Only a new service gets it from `use_api_socket`, without logins.",
+    reason: 'skep runs the containers, and your passwords stay with you.',
   },
   {
     compose: '`{{.Task.Slot}}` is text, and `deploy.placement` and `deploy.update_config` do nothing.',
@@ -121,7 +122,7 @@ export const allowedDifferences: readonly AllowedDifference[] = [
   },
   {
     compose:
-      "`external_links`, a network's `priority` and `link_local_ips`, `storage_opt`, `cpu_rt_*`, `models`, `provider`, `use_api_socket` and the SELinux options `z` and `Z` apply.",
+      "`external_links`, a network's `priority` and `link_local_ips`, `storage_opt`, `cpu_rt_*`, `models`, `provider` and the SELinux options `z` and `Z` apply.",
     skep: 'They are ignored.',
     reason: 'They need something of one host, or of your machine. The plan names each, with what to use instead.',
   },

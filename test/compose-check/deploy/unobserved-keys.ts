@@ -49,7 +49,7 @@ export const unobservedKeys: Readonly<Record<string, readonly string[]>> = {
     ofService('cpu_rt_period', 'cpu_rt_runtime', 'blkio_config.weight', 'blkio_config.weight_device', 'storage_opt'),
   'skep ignores the key and says so, as the allowed differences state.': ofService(
     'external_links',
-    'use_api_socket',
     'networks.*.link_local_ips',
   ),
+  'docker compose would copy the registry logins of whoever runs the check.': ofService('use_api_socket'),
 }

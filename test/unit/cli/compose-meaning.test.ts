@@ -109,6 +109,27 @@ describe('a Compose file in a stack with the defaults', () => {
     assert.equal(mountsOf('proxy')[0]?.source, '/var/run/docker.sock')
   })
 
+  it('gives a new service the socket for use_api_socket, and restarts none that runs without', async () => {
+    await turnOn()
+    const wanting = (name: string, more = ''): string => `${name}: {image: app, use_api_socket: true, ${more}}`
+    const services = [
+      wanting('old'),
+      wanting('fresh'),
+      wanting('both', 'volumes: ["/run/docker.sock:/run/docker.sock"]'),
+    ]
+    await deploy('old: {image: app}')
+    const said = await deploy(services.join(', '))
+    assert.match(said, /homepage_fresh gets skep's socket for use_api_socket/)
+    assert.match(said, /homepage_old keeps running without the socket/)
+    assert.doesNotMatch(said, /Ignoring/)
+    assert.doesNotMatch(await deploy(services.join(', ')), /gets skep's socket/)
+    assert.deepEqual(
+      ['old', 'fresh', 'both'].map((name) => mountsOf(name).map(({ source, target }) => `${source}:${target}`)),
+      [[], ['/var/run/skep.sock:/var/run/docker.sock'], ['/var/run/skep.sock:/run/docker.sock']],
+    )
+    assert.deepEqual([tasksOf('old').length, tasksOf('fresh').length], [1, 1])
+  })
+
   it('is not refused for what Compose takes', async () => {
     await turnOn()
     const keys = [

@@ -1,3 +1,4 @@
+import type { Service } from '#compose/specification.js'
 import { engineSocketPath, isDockerSocket } from '#model/hosts/engine-socket.js'
 import type { Context } from '../../context.js'
 import type { StackFile } from '../load.js'
@@ -32,4 +33,23 @@ export async function redirectDockerSocket(
       )
   }
   return notes
+}
+
+/**
+ * Mounts skep's socket for `use_api_socket`. A service that runs without it is not restarted for that, and its deployer
+ * needs no new grant. Returns sentences for the plan.
+ */
+export function mountApiSocket(service: Service, { spec, present }: Pick<Target, 'spec' | 'present'>): string[] {
+  const container = spec.TaskTemplate?.ContainerSpec
+  if (!service.use_api_socket || !container) return []
+  const mounts = container.Mounts ?? []
+  if (mounts.some(({ Target: target = '' }) => isDockerSocket(target))) return []
+  const socket = { Type: 'bind', Source: engineSocketPath, Target: '/var/run/docker.sock' } as const
+  const had = present?.Spec?.TaskTemplate?.ContainerSpec?.Mounts ?? []
+  if (present && !had.some(({ Source, Target }) => Source === socket.Source && Target === socket.Target))
+    return [
+      `${spec.Name} keeps running without the socket of use_api_socket. To give it full control of its node, add ${socket.Source}:${socket.Target} to its volumes`,
+    ]
+  container.Mounts = [...mounts, socket]
+  return present ? [] : [`${spec.Name} gets skep's socket for use_api_socket, and with it full control of its node`]
 }

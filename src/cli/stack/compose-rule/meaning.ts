@@ -5,7 +5,7 @@ import type { StackFile } from '../load.js'
 import { scopedName } from '../names.js'
 import type { Target } from '../settle-images.js'
 import { quoteBraces } from './braces.js'
-import { redirectDockerSocket } from './docker-socket.js'
+import { mountApiSocket, redirectDockerSocket } from './docker-socket.js'
 import { setRestartRule } from './restart-rule.js'
 import { passTmpfsOptions } from './tmpfs.js'
 
@@ -28,6 +28,7 @@ export async function applyComposeMeaning(
       ...passTmpfsOptions(spec, service, present?.Spec),
       // A sealed copy gets no socket.
       ...(isCopy ? [] : await redirectDockerSocket(context, file, { spec, present })),
+      ...(isCopy ? [] : mountApiSocket(service, { spec, present })),
     )
   }
   return notes
