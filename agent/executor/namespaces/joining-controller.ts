@@ -29,6 +29,8 @@ export class JoiningController extends ForwardingController implements Joiner {
   private obstacle: string | undefined
   /** Aborted when an owner ends or is about to. */
   private lost = new AbortController()
+  /** Then the owners have ended too, and only the managers start them again. */
+  private hasEndedWithHost = false
   private readonly stops = new Sequencer()
 
   constructor(
@@ -49,7 +51,7 @@ export class JoiningController extends ForwardingController implements Joiner {
   }
 
   override async restart(signal: AbortSignal): Promise<boolean> {
-    if ((await this.inspect()).State?.Running) return false
+    if (this.hasEndedWithHost || (await this.inspect()).State?.Running) return false
     const obstacle = await this.join()
     if (obstacle !== undefined) throw new TaskError(obstacle)
     return this.inner.restart(signal)
@@ -130,6 +132,7 @@ export class JoiningController extends ForwardingController implements Joiner {
       await step(either)
     } catch (thrown) {
       signal.throwIfAborted()
+      this.hasEndedWithHost = thrown instanceof TaskError && thrown.failure.kind === 'host-shut-down'
       if (!lost.signal.aborted && (isOver || !(await this.hasLostOwner(container)))) throw thrown
       await this.leave(signal).catch((cause: unknown) => {
         throw new TemporaryError(`cannot stop the task, whose shared namespace has ended: ${messageOf(cause)}`)

@@ -121,6 +121,19 @@ describe("a task that joins another service's namespaces", () => {
     assert.equal(engine.find(web).state.Running, false)
   })
 
+  it('is left to the managers after a reboot, instead of using up its attempts on a missing owner', async () => {
+    await run(prepare('app_my_vpn'))
+    await run(joiner())
+    startDaemon()
+    for (const name of [web, vpn]) {
+      engine.find(name).stoppedWithHost = true
+      engine.exit(name, 0)
+    }
+    const controller = await joiner()
+    await assert.rejects(controller.wait(never, unchanged), { failure: { kind: 'host-shut-down' } })
+    assert.equal(await controller.restart(never), false)
+  })
+
   it('keeps its own exit code', async () => {
     await run(prepare('app_my_vpn'))
     const end = (await run(joiner())).wait(never, unchanged)
