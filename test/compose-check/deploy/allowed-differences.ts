@@ -65,11 +65,13 @@ export const allowedDifferences: readonly AllowedDifference[] = [
     reason: 'Code such as `/app/node_modules` must not go stale, and data must not get lost.',
   },
   {
-    compose: '`volumes_from` also passes on the secrets and configs that are files.',
-    skep: 'A service gets only those that it names.',
-    reason: 'They are no volumes.',
-    explains: ({ service, fact }) =>
-      service?.keys['volumes_from'] !== undefined && /^mount \S*\/db-(secrets|configs)$/.test(fact),
+    compose: '`volumes_from` also passes on the secrets and configs that are files, and ignores `:ro`.',
+    skep: 'A service gets only those that it names, and `:ro` applies.',
+    reason: 'They are no volumes, and the file says that the service must not write.',
+    explains({ service, fact, docker, skep }) {
+      if (service?.borrowed.some((path) => fact === `mount ${path}`)) return skep === docker.replace('rw', 'ro')
+      return service?.keys['volumes_from'] !== undefined && /^mount \S*\/db-(secrets|configs)$/.test(fact)
+    },
   },
   {
     compose: 'In Compose 5.5, a `pre_start` has the user and the directory of its image.',

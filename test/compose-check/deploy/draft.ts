@@ -20,6 +20,8 @@ export interface DraftService {
   names: string[]
   /** The directories in which the probe leaves a file at each step. */
   stores: string[]
+  /** Those of them that it has from `volumes_from` with `:ro`. There the probe only reads. */
+  borrowed: string[]
   /** Shell commands for the probe, by the name of the fact that they print. */
   checks: Record<string, string>
   /** What only the engine can tell about a container, by the name of the fact. */

@@ -60,6 +60,7 @@ function addService(project: Draft, name: string, rng: Rng): void {
     isSingle: isOneShot || rng.below(100) < 85,
     names: [name, `${project.name}-${name}-1`],
     stores: image === 'keeper:1' ? ['/own', '/state'] : ['/own'],
+    borrowed: [],
     checks: {},
     settings: {},
     published: [],

@@ -26,6 +26,7 @@ const canListenOn = (name: string): string =>
 /** `mark` names the file that the probe leaves in each of its directories. */
 export async function askProbe(pid: number, project: Project, service: DraftService, mark: string): Promise<Facts> {
   const others = project.services.filter(({ isOneShot }) => !isOneShot)
+  const written = service.stores.filter((path) => !service.borrowed.includes(path))
   const checks: Record<string, string> = {
     files: `grep -sH '' ${[...ofProcess, ...cgroupFiles, ...sysctls].join(' ')}`,
     variables: 'tr "\\0" "\\n" </proc/$PROBE_PID/environ',
@@ -40,7 +41,7 @@ export async function askProbe(pid: number, project: Project, service: DraftServ
     ...Object.fromEntries(
       others.flatMap(({ names, port }) => names.map((name) => [`reaches ${name}`, connects(name, port)])),
     ),
-    ...Object.fromEntries(service.stores.map((path) => [`writes to ${path}`, `true >${path}/${mark} && echo yes`])),
+    ...Object.fromEntries(written.map((path) => [`writes to ${path}`, `true >${path}/${mark} && echo yes`])),
     marks: `for path in ${service.stores.map((path) => `${path}/mark-*`).join(' ')}; do [ ! -e $path ] || echo $path; done`,
     ...service.checks,
   }

@@ -142,9 +142,13 @@ export const storageFeatures: readonly Feature[] = [
     fits: ({ earlier }) => earlier.some((other) => other.isSingle && volumesOf(other).length > 0),
     add({ service, earlier, pick }) {
       const other = pick(...earlier)
+      const access = pick('', ':ro')
+      // Its own mounts win, but not the `VOLUME` of its image.
+      if (access)
+        service.borrowed = volumesOf(other).filter((path) => path === '/state' || !service.stores.includes(path))
       service.stores = [...new Set([...service.stores, ...volumesOf(other)])]
       service.shownBy.push(...volumesOf(other).map((path) => `mount ${path}`))
-      return { volumes_from: [`${other.name}${pick('', ':ro')}`] }
+      return { volumes_from: [`${other.name}${access}`] }
     },
   },
   fileFeature('secrets', (key) => `/run/secrets/${key}`),
