@@ -13,7 +13,7 @@ import { withProjectMounts } from '../specs/project-mounts.js'
 import { runSteps } from '../store/steps.js'
 import { locateFilledVolumes } from './filled-volumes.js'
 import { planRollback } from './rollback.js'
-import { adaptToCopy } from '../backups/rules/copy/copy-request.js'
+import { adaptToCopy } from '../stack-copies/rules/copy/copy-request.js'
 
 /** A request with all that has to be known before its transaction, which cannot wait for anything. */
 export interface Deployment extends VolumeSurvey {

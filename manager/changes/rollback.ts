@@ -15,7 +15,7 @@ import { commitOf, type StackEntry, type StoredRevision } from '#model/stacks/st
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { listShippedMounts, shippedIdOf, shownSourceOf } from '#model/images/shipped-image.js'
-import { removalIdOf } from '../backups/rules/removed-stacks.js'
+import { removalIdOf } from '../stack-copies/rules/removed-stacks.js'
 import type { ControlDeps } from '../control/deps.js'
 import { olderValueRemedy } from '../specs/older-secrets.js'
 import { scheduleOf } from '../specs/schedule.js'

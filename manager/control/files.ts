@@ -31,7 +31,7 @@ import {
 } from './file-versions.js'
 import { checkNewRouteSecret, checkUnusedByRoutes } from './http-routes.js'
 import { checkUnusedByMigrations } from './migration-journal.js'
-import { checkNotPlaceSecret } from '../backups/rules/place-secret.js'
+import { checkNotPlaceSecret } from '../stack-copies/rules/place-secret.js'
 import { findBackupOpenedBy } from '../data/rules/recorded-backups.js'
 import { volumesWithSecret } from '../data/rules/volume-secrets.js'
 import { checkFileAccess, withDeployersStack } from '../specs/access/objects.js'

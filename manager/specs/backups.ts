@@ -10,7 +10,7 @@ import { placeSecretName } from '#model/backups/backup-place.js'
 import { httpRoutesOf, secretsOf } from '#model/http/http-route.js'
 import { forEach, listing, type Check, type FormCheck } from './check.js'
 import { findBackupSecret, scheduledMountsOf, volumeOfMount } from '../data/rules/backup-plans.js'
-import { isPlaceSecret } from '../backups/rules/place-secret.js'
+import { isPlaceSecret } from '../stack-copies/rules/place-secret.js'
 
 const about = ({ source, target }: MountSpec, reason: string): string => `volume ${source || `at ${target}`}: ${reason}`
 

@@ -18,7 +18,7 @@ import { imageAccess } from './access/owners.js'
 import { imagesOf } from './access/services.js'
 import { forEach, type Check } from './check.js'
 import { withNetworkIds } from './networks.js'
-import { withCopiedMounts } from '../backups/rules/copy/copied-mounts.js'
+import { withCopiedMounts } from '../stack-copies/rules/copy/copied-mounts.js'
 import { listOutsideVariables, listVariables } from '../stacks/rules/seal/outside-addresses.js'
 
 /** The spec as the seal of its stack allows it, if there is one. Helper jobs are made from specs that are sealed already. */

@@ -21,7 +21,7 @@ import { routeDifferences } from '#model/services/spec-differences.js'
 import { summarizeCopy } from '#model/stacks/copy-summary.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
-import { listSnapshots } from '../backups/rules/snapshots.js'
+import { listSnapshots } from '../stack-copies/rules/snapshots.js'
 import { sealOf } from './rules/seal.js'
 
 const summaryLengthMax = 100

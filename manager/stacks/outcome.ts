@@ -20,7 +20,7 @@ import {
 import { isOutdatedMigration } from '../orchestrator/start-order/earlier-migrations.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
-import { awaitsSnapshot } from '../backups/rules/snapshot-waiters.js'
+import { awaitsSnapshot } from '../stack-copies/rules/snapshot-waiters.js'
 
 /** The worst verdict of a service is its stack's. */
 const ranks: Record<Verdict['outcome'], number> = { completed: 0, running: 1, failed: 2, rolled_back: 3 }

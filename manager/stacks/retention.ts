@@ -8,7 +8,7 @@ import { listFailedDigests, sourceOf } from './rules/source.js'
 import { entriesOf } from './rules/stack-entries.js'
 import { findBase, listKnownRevisions } from './rules/running.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
-import { listSnapshots } from '../backups/rules/snapshots.js'
+import { listSnapshots } from '../stack-copies/rules/snapshots.js'
 
 export function historyLimitOf(tx: ReadTx): number {
   return tx.list('cluster')[0]?.spec.stackHistoryLimit ?? defaults.stackHistoryLimit

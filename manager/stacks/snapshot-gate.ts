@@ -5,16 +5,16 @@ import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { membersOf } from './rules/members.js'
 import { objectsAt } from './rules/stack-entries.js'
 import { findNewestNumber, findRisk, listNewVersions, type Risk } from './snapshot-risks.js'
-import { listKnownObstacles } from '../backups/rules/snapshot-check.js'
-import { describeForSnapshot, listStartedServices } from '../backups/rules/snapshot-contents.js'
+import { listKnownObstacles } from '../stack-copies/rules/snapshot-check.js'
+import { describeForSnapshot, listStartedServices } from '../stack-copies/rules/snapshot-contents.js'
 import {
   awaitsSnapshot,
   holdForSnapshot,
   listWaiters,
   noSnapshotRemedy,
   withoutHold,
-} from '../backups/rules/snapshot-waiters.js'
-import { dropSnapshot, listSnapshots, startSnapshot } from '../backups/rules/snapshots.js'
+} from '../stack-copies/rules/snapshot-waiters.js'
+import { dropSnapshot, listSnapshots, startSnapshot } from '../stack-copies/rules/snapshots.js'
 import { raiseDesired } from '../orchestrator/plan.js'
 import type { Origin } from '../specs/write-spec.js'
 import type { ReadTx, WriteTx } from '../store/store.js'

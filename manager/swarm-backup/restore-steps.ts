@@ -3,10 +3,10 @@ import { NodeRole, NodeState, type Node } from '#model/node.js'
 import { conditionAllows } from '#model/services/restart-policy.js'
 import type { Task } from '#model/task.js'
 import { isTerminal, TaskState } from '#model/task-state.js'
-import { beginRecovery, type RecoverySource } from '../backups/recovery/begin-recovery.js'
-import { prepareRestoredSwarm } from '../data/restore/restore-step.js'
+import { beginRecovery, type RecoverySource } from '../stack-copies/recovery/begin-recovery.js'
+import { prepareRestoredSwarm } from '../volume-copies/restore/restore-step.js'
 import type { WriteTx } from '../store/store.js'
-import { dropSnapshot } from '../backups/rules/snapshots.js'
+import { dropSnapshot } from '../stack-copies/rules/snapshots.js'
 
 export interface RestoreContext {
   backupTimeMs: number

@@ -13,7 +13,7 @@ const containerParts = [
 
 const withWire = [...foundations, 'src/wire', 'src/pki']
 /** What other parts must know of a feature, such as the node of a volume. They use only the store and each other. */
-const rules = ['activities', 'backups', 'data', 'http', 'orchestrator', 'specs', 'stacks', 'trust', 'users'].map(
+const rules = ['activities', 'data', 'http', 'orchestrator', 'specs', 'stack-copies', 'stacks', 'trust', 'users'].map(
   (feature) => `manager/${feature}/rules`,
 )
 const onStore = ['src/model', 'src/base', 'manager/store', ...rules]
@@ -133,13 +133,15 @@ const layers: Record<string, readonly string[]> = {
   'manager/activities': [...onOrchestrator, 'manager/specs', 'manager/monitoring'],
   // The balancer moves the members of clusters with their volumes.
   'manager/activities/balance': [...onOrchestrator, 'manager/data'],
-  'manager/backups': onStore,
-  'manager/backups/schedule': onStore,
-  'manager/backups/snapshots': [...onStore, 'manager/stacks'],
-  'manager/backups/drill': [...onStore, 'manager/stacks'],
-  'manager/data/backups': [...onStore, 'manager/backups/schedule'],
-  'manager/data': onOrchestrator,
-  'manager/data/restore': [...onOrchestrator, 'manager/data', 'manager/control'],
+  'manager/stack-copies': onStore,
+  'manager/stack-copies/schedule': onStore,
+  'manager/stack-copies/snapshots': [...onStore, 'manager/stacks'],
+  'manager/stack-copies/drill': [...onStore, 'manager/stacks'],
+  'manager/volume-copies/backups': [...onStore, 'manager/stack-copies/schedule'],
+  // A failover chooses among the copies of a volume, and the loops that make those read the state of moves.
+  'manager/data': [...onOrchestrator, 'manager/volume-copies'],
+  'manager/volume-copies': [...onOrchestrator, 'manager/data'],
+  'manager/volume-copies/restore': [...onOrchestrator, 'manager/data', 'manager/volume-copies', 'manager/control'],
   'manager/stacks': [...onOrchestrator, 'manager/specs'],
   'manager/sources': [...onStore, 'src/pki', 'src/sys', 'manager/specs'],
   'manager/control': [
@@ -157,22 +159,23 @@ const layers: Record<string, readonly string[]> = {
     'manager/history',
     'manager/users',
   ],
-  'manager/backups/restore': [
+  'manager/stack-copies/restore': [
     ...onOrchestrator,
     'manager/specs',
     'manager/stacks',
     'manager/data',
-    'manager/data/restore',
+    'manager/volume-copies/restore',
     'manager/control',
     'manager/changes',
   ],
-  'manager/backups/fork': [
+  'manager/stack-copies/fork': [
     ...onOrchestrator,
     'manager/specs',
     'manager/stacks',
     'manager/data',
+    'manager/volume-copies',
     'manager/control',
-    'manager/backups/restore',
+    'manager/stack-copies/restore',
   ],
   'manager/changes': [...onOrchestrator, 'manager/specs', 'manager/stacks', 'manager/control', 'manager/allocator'],
   'manager/swarm-backup': [
@@ -180,11 +183,17 @@ const layers: Record<string, readonly string[]> = {
     'manager/store',
     'manager/trust',
     'manager/history',
-    'manager/data/restore',
-    'manager/backups/rules',
-    'manager/backups/recovery',
+    'manager/volume-copies/restore',
+    'manager/stack-copies/rules',
+    'manager/stack-copies/recovery',
   ],
-  'manager/backups/recovery': [...onStore, 'manager/specs', 'manager/data', 'manager/data/restore'],
+  'manager/stack-copies/recovery': [
+    ...onStore,
+    'manager/specs',
+    'manager/data',
+    'manager/volume-copies',
+    'manager/volume-copies/restore',
+  ],
 
   // The agent makes a host a member of a swarm: task manager > executor > engine.
   agent: ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'agent/*'],

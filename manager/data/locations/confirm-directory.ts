@@ -3,7 +3,7 @@ import { directoryLocationPrefix, type DirectoryLocation, type DirectoryPlace } 
 import { slotCountOf } from '#model/data/local-volumes.js'
 import { Availability, nodeName, type Node } from '#model/node.js'
 import { isAsleep } from '#model/services/sleep.js'
-import { releaseLostData } from '../../backups/rules/recovery.js'
+import { releaseLostData } from '../../stack-copies/rules/recovery.js'
 import { matchesPlacement } from '../../orchestrator/rules/placement.js'
 import { resolveLiveNode } from '../../store/resolve.js'
 import type { WriteTx } from '../../store/store.js'

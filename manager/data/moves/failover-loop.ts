@@ -19,7 +19,7 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
-import { listCopies } from '../copies/list-copies.js'
+import { listCopies } from '../../volume-copies/inventory/list-copies.js'
 
 export interface FailoverDeps extends LoopDeps, Pick<StepDeps, 'askNode'> {}
 

@@ -3,7 +3,7 @@ import { describeRepair, hasRestoreEnded, isSwitching, nameRestore } from '#mode
 import { isDeadHost } from '#model/hosts/outages.js'
 import { stackSubject, type Fault } from '#model/monitoring/problem.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
-import { backupPolicyOf } from '../../backups/rules/policy.js'
+import { backupPolicyOf } from '../../stack-copies/rules/policy.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** A restore tries again by itself, so an early error is no problem yet. */

@@ -6,7 +6,7 @@ import { serverOf } from '#model/data/repository-server.js'
 import { isDeadHost } from '#model/hosts/outages.js'
 import { nodeSubject, stackSubject, swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { nodeName } from '#model/node.js'
-import { stackBackupStatusOf } from '../../backups/rules/backup-summary.js'
+import { stackBackupStatusOf } from '../../stack-copies/rules/backup-summary.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** More late backups than this most likely have one cause. */

@@ -2,8 +2,8 @@ import { notFound } from '#base/errors.js'
 import type { BackupUse } from '#model/data/volume-backup.js'
 import { backupRepository, backupSecretNeeds, isOwnVolumeName } from './references.js'
 import { checkNeeds } from './refusal.js'
-import { isPlaceSecret } from '../../backups/rules/place-secret.js'
-import { findBackupPlace } from '../../backups/rules/place.js'
+import { isPlaceSecret } from '../../stack-copies/rules/place-secret.js'
+import { findBackupPlace } from '../../stack-copies/rules/place.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** Throws a `Refusal` unless the stack's deployers may use the repository by hand. */

@@ -1,7 +1,7 @@
 import type { Service } from '#model/service.js'
 import type { MaintenanceRow, StackMaintenance } from '#model/stacks/stack-maintenance.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { hasMixedData } from '../../backups/rules/restore-gates.js'
+import { hasMixedData } from '../../stack-copies/rules/restore-gates.js'
 import type { ReadTx } from '../../store/store.js'
 
 const rulesOfRestore = { allowedSubnets: [], retryAfterSeconds: 30 }

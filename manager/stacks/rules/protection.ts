@@ -11,7 +11,7 @@ import { stackLabel } from '#model/stacks/stack.js'
 import { volumeGroup, type Volume } from '#model/volume.js'
 import { listRecordedBackups } from '../../data/rules/recorded-backups.js'
 import type { ReadTx } from '../../store/store.js'
-import { findNewOptOut } from '../../backups/rules/policy.js'
+import { findNewOptOut } from '../../stack-copies/rules/policy.js'
 
 /* The checks throw `forbidden` if a protected stack would lose something. */
 

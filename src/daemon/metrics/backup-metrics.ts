@@ -1,4 +1,4 @@
-import { stackBackupStatusOf } from '#manager/backups/rules/backup-summary.js'
+import { stackBackupStatusOf } from '#manager/stack-copies/rules/backup-summary.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import type { VolumeBackupStatus } from '#model/data/backup-status.js'

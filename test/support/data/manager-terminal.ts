@@ -1,5 +1,5 @@
-import { restoreCopy } from '#manager/data/restore/restore-copy.js'
-import { restoreEmpty } from '#manager/data/restore/restore-empty.js'
+import { restoreCopy } from '#manager/volume-copies/restore/restore-copy.js'
+import { restoreEmpty } from '#manager/volume-copies/restore/restore-empty.js'
 import type { Control } from '#model/control.js'
 import type { RestoredVolumes } from '#model/data/volume-backup.js'
 import type { AskNode } from '#model/questions/question.js'

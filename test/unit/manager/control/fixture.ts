@@ -1,11 +1,11 @@
 import { strict as assert } from 'node:assert'
-import { createRestoreControl } from '#manager/backups/restore/requests.js'
-import { createChangeControl } from '#manager/backups/restore/removed/requests.js'
+import { createRestoreControl } from '#manager/stack-copies/restore/requests.js'
+import { createChangeControl } from '#manager/stack-copies/restore/removed/requests.js'
 import { createControl } from '#manager/control/control.js'
 import type { ControlDeps } from '#manager/control/deps.js'
 import { kindOf, type ErrorKind } from '#base/errors.js'
 import { createTestStore, type TestStore } from '#test/support/cluster/memory-cluster.js'
-import { createForkControl } from '#manager/backups/fork/requests.js'
+import { createForkControl } from '#manager/stack-copies/fork/requests.js'
 
 export const echoQuestion: ControlDeps['askNode'] = async (nodeId, kind, body) =>
   Buffer.from(`${nodeId} ${kind} ${Buffer.from(body).toString()}`)

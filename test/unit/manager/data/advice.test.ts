@@ -11,7 +11,7 @@ import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
 import { testNode } from '#test/support/cluster/manager-loops.js'
 import { terminalOf } from '#test/support/data/manager-terminal.js'
 import type { MoveFixture, Settings } from './moves/fixture.js'
-import { StandbyFixture, twoCopies, withLabels } from './standby/fixture.js'
+import { StandbyFixture, twoCopies, withLabels } from '../volume-copies/standby/fixture.js'
 
 const detach = { add: ['--detach'] }
 const toN3 = { ...detach, fill: { NODE: 'n3' } }

@@ -1,11 +1,11 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
-import { forgottenCopiesLoop } from '#manager/data/copies/forgotten-copies.js'
+import { forgottenCopiesLoop } from '#manager/volume-copies/inventory/forgotten-copies.js'
 import type { HeldStamp } from '#model/data/volume-stamp.js'
 import { questions } from '#model/questions/questions.js'
 import { oldestRelease } from '#model/release.js'
 import { noAnswers } from '#test/support/cluster/asked-nodes.js'
-import { StandbyFixture } from './standby/fixture.js'
+import { StandbyFixture } from '../volume-copies/standby/fixture.js'
 
 describe('the search for copies that the store has forgotten', () => {
   let standby: StandbyFixture

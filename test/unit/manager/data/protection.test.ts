@@ -1,12 +1,12 @@
 import { strict as assert } from 'node:assert'
-import { listProtection } from '#manager/data/copies/list-protection.js'
+import { listProtection } from '#manager/volume-copies/inventory/list-protection.js'
 import { suggestCopies } from '#manager/data/rules/promotion-hint.js'
 import { protectionFaults } from '#manager/monitoring/problems/volume-faults.js'
 import { applySettings, nextRunMs } from '#model/data/backup-schedule.js'
 import { describeLoss } from '#model/data/protection.js'
 import { questions } from '#model/questions/questions.js'
 import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
-import { StandbyFixture, twoCopies, withLabels } from './standby/fixture.js'
+import { StandbyFixture, twoCopies, withLabels } from '../volume-copies/standby/fixture.js'
 
 describe("the protection of a service's volume", () => {
   let standby: StandbyFixture

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { listStackData } from '#manager/data/copies/stack-data.js'
+import { listStackData } from '#manager/volume-copies/inventory/stack-data.js'
 import { projectPathsLabel, type StackDataJson } from '#model/stacks/project-paths.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { bindMount, PathsFixture, replicas } from './paths-fixture.js'

@@ -7,7 +7,7 @@ import type { NodeId } from '#model/ids.js'
 import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import type { MoveFixture, Settings } from './fixture.js'
-import { StandbyFixture, twoCopies, withLabels } from '../standby/fixture.js'
+import { StandbyFixture, twoCopies, withLabels } from '../../volume-copies/standby/fixture.js'
 
 let standby: StandbyFixture
 let swarm: MoveFixture

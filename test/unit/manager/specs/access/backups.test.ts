@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
-import { confinePlan } from '#manager/data/backups/confined-plans.js'
+import { confinePlan } from '#manager/volume-copies/backups/confined-plans.js'
 import { planBackups, type BackupPlan } from '#manager/data/rules/backup-plans.js'
 import { checkBackupUse } from '#manager/specs/access/backup-use.js'
 import { checkMayEnter } from '#manager/specs/access/services.js'

@@ -1,0 +1,66 @@
+import { must } from '#base/assert.js'
+import { groupBy } from '#base/group.js'
+import { placeSecretName, type BackupPlace } from '#model/backups/backup-place.js'
+import type { StackBackup } from '#model/backups/stack-backup.js'
+import type { RecoveredStack } from '#model/backups/swarm-recovery.js'
+import type { LastBackup } from '#model/data/backup-record.js'
+import { listUnmarkedData } from '../../volume-copies/restore/unmarked-data.js'
+import { listStacksWithServices, stackOf } from '../../stacks/rules/members.js'
+import type { WriteTx } from '../../store/store.js'
+
+/** The recovery file, and the backups of stacks that its repository has. The oldest is first. */
+export interface RecoverySource {
+  place: BackupPlace
+  backups: readonly StackBackup[]
+}
+
+/** Records which backup each stack of a restored state comes back from. From then on its tasks wait for the leader's work. */
+export function beginRecovery(
+  tx: WriteTx,
+  { place, backups }: RecoverySource,
+  { nodeId, nowMs, backupTimeMs: stateTimeMs }: { nodeId: string; nowMs: number; backupTimeMs: number },
+): void {
+  adoptPlace(tx, place)
+  const cluster = must(tx.list('cluster')[0], 'a backup has a cluster')
+  const byStack = groupBy(backups, ({ stack }) => stack)
+  // A stack that the state lacks was removed before it, unless it has a later backup, or was still being recovered.
+  const names = new Set([
+    '',
+    ...listStacksWithServices(tx),
+    ...backups.filter(({ timeMs }) => timeMs > stateTimeMs).map(({ stack }) => stack),
+    ...(cluster.recovery?.stacks ?? []).filter(({ phase }) => phase !== 'back').map(({ name }) => name),
+  ])
+  const stacks = [...names].sort().map((name): RecoveredStack => {
+    const { id: backupId = '', timeMs: backupTimeMs = 0 } = byStack.get(name)?.at(-1) ?? {}
+    return { name, backupId, backupTimeMs, phase: 'waiting', keptSources: [], returnedIds: [], error: '', notes: [] }
+  })
+  // The restore of a stack rewrites the locations of all volumes of a task, even of one that its backup lacks.
+  const located = tx
+    .list('volumeLocation')
+    .flatMap(({ kind, serviceId, serviceName, volume, nodeId, nodeName }) =>
+      kind !== 'mounted' && byStack.has(stackOf(tx.get('service', serviceId)) ?? '')
+        ? { serviceName, source: volume, nodeId, nodeName }
+        : [],
+    )
+  const lostData = [...(cluster.recovery?.lostData ?? []), ...listUnmarkedData(tx), ...located]
+  tx.update('cluster', { ...cluster, recovery: { nodeId, startedAtMs: nowMs, stateTimeMs, stacks, lostData } })
+}
+
+/** The owner may have edited the recovery file. Its repository is still the same one, so the records of backups stay valid. */
+function adoptPlace(tx: WriteTx, { repository, credentials }: BackupPlace): void {
+  const cluster = must(tx.list('cluster')[0], 'a backup has a cluster')
+  const setup = must(cluster.backups, 'a state in a repository has its setup')
+  const secret = must(tx.byName('secret', placeSecretName), 'a state in a repository has its credentials')
+  tx.update('cluster', { ...cluster, backups: { ...setup, repository } })
+  tx.update('secret', { ...secret, spec: { ...secret.spec, data: Buffer.from(credentials) } })
+  const relocate = (backup: LastBackup): LastBackup =>
+    backup.repository === setup.repository && backup.secret === placeSecretName ? { ...backup, repository } : backup
+  for (const { last, others, ...record } of tx.list('volumeBackup'))
+    tx.update('volumeBackup', {
+      ...record,
+      ...(last && { last: relocate(last) }),
+      ...(others && { others: { backups: others.backups.map(relocate) } }),
+    })
+  for (const { schedule, ...record } of tx.list('stackBackup'))
+    tx.update('stackBackup', { ...record, schedule: { ...schedule, settings: { ...schedule.settings, repository } } })
+}

@@ -1,0 +1,140 @@
+import type { IdSource } from '#base/id.js'
+import { hasEnded } from '#model/data/volume-move.js'
+import type { VolumeStandby } from '#model/data/volume-standby.js'
+import { deepEqual } from '#model/schema/equality.js'
+import { NodeState, nodeName } from '#model/node.js'
+import { chooseStandby, mayStay, type WantedStandby } from './plan.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { findPathProblem } from '../../data/moves/groups.js'
+
+/* The changes of records that need no node. */
+
+/** Writes the record only if that changes it. */
+export function changeStandby(
+  tx: WriteTx,
+  id: string,
+  change: (record: VolumeStandby) => Partial<VolumeStandby>,
+): void {
+  const old = tx.get('volumeStandby', id)
+  if (!old) return
+  const { errorCode: _, ...withoutCode } = old
+  const changed = change(old)
+  const next = { ...(changed.error === undefined ? old : withoutCode), ...changed }
+  if (!deepEqual(next, old)) tx.update('volumeStandby', next)
+}
+
+/** Ends the hold that follows a freeze which ran into its limit. */
+export function clearOverrun(tx: WriteTx, id: string): void {
+  const record = tx.get('volumeStandby', id)
+  if (!record?.overrun) return
+  const { overrun: _, ...rest } = record
+  tx.update('volumeStandby', rest)
+}
+
+/**
+ * Creates or updates the record of wanted volumes, and returns its id. `takenIds` belong to other volumes, which matters
+ * when a group has been split. `avoidedIds` are targets on which copies keep failing.
+ */
+export function recordWanted(
+  tx: WriteTx,
+  ids: IdSource,
+  wanted: WantedStandby,
+  takenIds: (id: string) => boolean,
+  avoidedIds: (id: string) => readonly string[],
+): string {
+  const { primaryId, primaryName, everyMs, group } = wanted
+  const [old] = group.volumes
+    .flatMap((name) => tx.standbysOfVolume(name))
+    .filter((record) => record.primaryId === primaryId && !takenIds(record.id))
+    .sort((a, b) => a.meta.createdAtMs - b.meta.createdAtMs)
+  const id = old?.id ?? ids.objectId()
+  if (!old) {
+    tx.create('volumeStandby', {
+      id,
+      volumes: group.volumes,
+      primaryId,
+      primaryName,
+      everyMs,
+      targetId: '',
+      targetName: '',
+      holderIds: [],
+      error: '',
+      notice: '',
+      isOverdue: false,
+    })
+  }
+  changeStandby(tx, id, (record) => ({
+    volumes: group.volumes,
+    primaryName,
+    everyMs,
+    ...noteRestore(tx, wanted, record),
+    ...decideTarget(tx, wanted, record, avoidedIds(id)),
+  }))
+  return id
+}
+
+/** Marks the copy as outdated if the primary reports a restore that the record does not know yet. */
+function noteRestore(tx: ReadTx, { primaryId, group }: WantedStandby, record: VolumeStandby): Partial<VolumeStandby> {
+  const restores = tx.get('node', primaryId)?.description?.restored?.volumes ?? []
+  const latest = restores.findLast(({ name }) => group.volumes.includes(name))
+  if (!latest || latest.atMs === record.restoredAtMs) return {}
+  return { restoredAtMs: latest.atMs, ...(record.last && { last: { ...record.last, isBeforeRestore: true } }) }
+}
+
+function decideTarget(
+  tx: ReadTx,
+  wanted: WantedStandby,
+  record: VolumeStandby,
+  avoidedIds: readonly string[],
+): Partial<VolumeStandby> {
+  const none = { targetId: '' as const, targetName: '' }
+  if (wanted.problem !== '') return { ...none, error: wanted.problem }
+  const primary = tx.get('node', record.primaryId)
+  if (primary?.status.state !== NodeState.ready) return {}
+  // A node with the last good copy needs only the changes.
+  const usable = [record.targetId, record.last?.nodeId ?? '']
+    .map((id) => tx.get('node', id))
+    .filter((node) => mayStay(tx, wanted, node))
+  const isMoving = record.volumes.some((name) => !tx.movesOfVolume(name).every(hasEnded))
+  let target = usable.find(({ id }) => !avoidedIds.includes(id))
+  if (!target && isMoving) return usable.length > 0 ? {} : none
+  if (target && !isMoving && findPathProblem(wanted.group, target) !== undefined) {
+    // A copy is better kept where its tasks can start.
+    const other = chooseStandby(tx, primary, wanted, avoidedIds)
+    if (typeof other !== 'string' && findPathProblem(wanted.group, other) === undefined) target = other
+  }
+  const chosen = target ?? chooseStandby(tx, primary, wanted, avoidedIds)
+  target = typeof chosen === 'string' ? usable[0] : chosen
+  if (!target) return { ...none, error: `no node can take the copy: ${chosen as string}` }
+  return {
+    targetId: target.id,
+    targetName: nodeName(target),
+    holderIds: [...new Set([...record.holderIds, target.id])],
+    ...(record.targetId === '' && { error: '' }),
+  }
+}
+
+/**
+ * Marks a record that no label asks for. One whose primary is lost stays as it is, because its copy can be promoted, and
+ * the labels of a lost node are unknown.
+ */
+export function recordUnwanted(tx: WriteTx, id: string): void {
+  const record = tx.get('volumeStandby', id)
+  if (!record) return
+  const primary = tx.get('node', record.primaryId)
+  if (!record.holderIds.some((nodeId) => tx.get('node', nodeId))) tx.remove('volumeStandby', id)
+  else if (primary ? primary.status.state === NodeState.ready : !record.last)
+    changeStandby(tx, id, () => ({ everyMs: 0 }))
+}
+
+/** A removed node gets no more steps, and its copy cannot be promoted. */
+export function forgetRemovedNodes(tx: WriteTx, id: string): void {
+  const record = tx.get('volumeStandby', id)
+  if (!record || record.holderIds.every((nodeId) => tx.get('node', nodeId))) return
+  const { last, ...rest } = record
+  tx.update('volumeStandby', {
+    ...rest,
+    ...(last && tx.get('node', last.nodeId) && { last }),
+    holderIds: record.holderIds.filter((nodeId) => tx.get('node', nodeId)),
+  })
+}

@@ -1,0 +1,278 @@
+import { kindOf, messageOf } from '#base/errors.js'
+import { mountsWithCopies } from '#model/data/copy-labels.js'
+import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
+import { parseStamp } from '#model/data/volume-stamp.js'
+import { copyOverdueAtMs, type VolumeStandby } from '#model/data/volume-standby.js'
+import { NodeState } from '#model/node.js'
+import { ask } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import { listWanted, type WantedStandby } from './plan.js'
+import { changeStandby, forgetRemovedNodes, recordUnwanted, recordWanted } from './records.js'
+import { errorFields, StandbyRound, StepError, textLengthMax, workKeyOf, type RoundDeps } from './round.js'
+import { batch } from '../../store/batch.js'
+import type { Jobs } from '../../store/loop-jobs.js'
+import type { Loop } from '../../store/loop-scope.js'
+import type { ReadTx } from '../../store/store.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { groupsOn, groupWith } from '../../data/moves/groups.js'
+import { sendImages } from '../../data/moves/images.js'
+import { isPausing } from '../../data/rules/moving-volumes.js'
+
+export interface StandbyLoopDeps extends LoopDeps, RoundDeps {}
+
+/** Changes of the store are collected for this long. */
+const tickMs = 500
+/** Whether a node has room for a task changes without a change that this loop follows. */
+const planEveryMs = 30_000
+/** It doubles with each failure in a row, up to the time between two copies. */
+const retryMs = 5_000
+/** How often the primary is asked whether the reason for holding its rounds is gone. */
+const heldCheckMs = 30_000
+/** After so many failures in a row on the target, another node is preferred. */
+const targetFailuresMax = 3
+/** For first copies and for later ones each, so that a long first copy holds up no other. */
+const roundsPerNodeMax = 2
+
+/** The leader keeps this in memory for each record. */
+interface Progress {
+  /** When this differs from the record's, the rest is void. */
+  workKey: string
+  /** These two are on the monotonic clock. */
+  startedMs: number
+  endedMs: number
+  /** The rounds in a row that have not succeeded, including one that runs. */
+  failures: number
+  imageError: string
+}
+
+interface Round {
+  record: VolumeStandby
+  progress: Progress
+  /** The keys under which this round counts towards `roundsPerNodeMax`. */
+  slots: string[]
+}
+
+/** Keeps a record for the volumes whose labels ask for a standby copy, and runs their rounds in the background. */
+class StandbyLoop implements LoopHandler {
+  readonly name = 'standby copies'
+  readonly ignoresTasks = true
+  /** The services whose mounts ask for copies, and the nodes whose volumes do. */
+  private readonly serviceIds = new Set<string>()
+  private readonly nodeIds = new Set<string>()
+  /** These three are by the id of the record. */
+  private readonly progress = new Map<string, Progress>()
+  private readonly avoided = new Map<string, string[]>()
+  /** The records whose next round is due at once. */
+  private readonly urgentIds = new Set<string>()
+  private readonly rounds: Jobs<Round>
+  /** Beside the rounds, because the data matters more than a registry that is slow. */
+  private readonly imageTransfers: Jobs<Round>
+  private plannedAtMs = -Infinity
+
+  constructor(
+    private readonly deps: StandbyLoopDeps,
+    private readonly loop: Loop,
+  ) {
+    this.rounds = loop.jobs({
+      run: (round, signal) => this.runRound(round, signal),
+      onFailure: (round, thrown) => this.recordFailure(round, thrown),
+      onEnd: ({ progress }) => (progress.endedMs = deps.clock.monotonicMs()),
+    })
+    this.imageTransfers = loop.jobs({
+      run: (round, signal) => this.sendImages(round, signal),
+      onFailure: ({ record, progress }, thrown) => {
+        const error = `${record.targetName} has the data, but cannot get the image: ${messageOf(thrown)}`
+        progress.imageError = error.slice(0, textLengthMax)
+      },
+    })
+  }
+
+  reset(tx: ReadTx): void {
+    this.serviceIds.clear()
+    this.nodeIds.clear()
+    for (const { id, spec } of tx.list('service')) if (mountsWithCopies(spec.task).length > 0) this.serviceIds.add(id)
+    for (const { id, description } of tx.list('node')) if (description?.copied) this.nodeIds.add(id)
+    this.plannedAtMs = -Infinity
+  }
+
+  observe(change: StoreChange): void {
+    const isThere = change.action !== 'remove'
+    if (change.table === 'service') {
+      const { id, spec } = change.object
+      if (isThere && mountsWithCopies(spec.task).length > 0) this.serviceIds.add(id)
+      else this.serviceIds.delete(id)
+    } else if (change.table === 'node') {
+      if (isThere && change.object.description?.copied) this.nodeIds.add(change.object.id)
+      else this.nodeIds.delete(change.object.id)
+    } else if (change.table === 'volumeMove') {
+      if (change.object.phase === change.old?.phase) return
+    } else if (change.table === 'volumeLocation') {
+      if (isThere && change.object.data?.createdMs !== change.old?.data?.createdMs) this.noteIdentity(change.object)
+    } else return
+    this.plannedAtMs = -Infinity
+  }
+
+  /** A volume that has gone back gets a new identity. Its standby copy can be restored once a round has set it aside. */
+  private noteIdentity({ volume, nodeId, data }: VolumeLocation): void {
+    for (const { id, primaryId, last } of this.deps.store.view().standbysOfVolume(volume))
+      if (primaryId === nodeId && (data?.createdMs ?? 0) > (parseStamp(last?.stamp)?.ms ?? Infinity))
+        this.urgentIds.add(id)
+  }
+
+  async run(): Promise<void> {
+    const { store, clock } = this.deps
+    const hasWork = this.serviceIds.size + this.nodeIds.size + this.progress.size + store.view().count('volumeStandby')
+    if (this.loop.hasTimer('tick') || hasWork === 0) return
+    this.loop.wakeAfter('tick', tickMs)
+    if (clock.monotonicMs() - this.plannedAtMs >= planEveryMs) await this.plan()
+    const isLate = (record: VolumeStandby): boolean =>
+      !record.isOverdue && record.everyMs > 0 && clock.nowMs() >= copyOverdueAtMs(record)
+    await batch(store, store.view().list('volumeStandby').filter(isLate), (tx, { id }) =>
+      changeStandby(tx, id, (record) => (isLate(record) ? { isOverdue: true } : {})),
+    )
+    this.runRounds(store.view())
+  }
+
+  private async plan(): Promise<void> {
+    const { store, clock, ids } = this.deps
+    this.plannedAtMs = clock.monotonicMs()
+    const view = store.view()
+    const services = [...this.serviceIds].flatMap((id) => view.get('service', id) ?? [])
+    const records = view.list('volumeStandby')
+    await batch(store, records, (tx, { id }) => forgetRemovedNodes(tx, id))
+    const owners = new Map<string, WantedStandby>()
+    // The plan is void for volumes that have gone to another node since.
+    const isOutdated = (tx: ReadTx, volumes: readonly string[]): boolean =>
+      volumes.some((name) => placesOf(tx, name) !== placesOf(view, name))
+    await batch(store, listWanted(view, services), (tx, wanted) => {
+      if (isOutdated(tx, wanted.group.volumes)) return
+      const isTaken = (id: string): boolean => (owners.get(id) ?? wanted) !== wanted
+      owners.set(
+        recordWanted(tx, ids, wanted, isTaken, (id) => this.avoided.get(id) ?? []),
+        wanted,
+      )
+    })
+    await batch(store, records, (tx, { id, volumes }) => {
+      if (!owners.has(id) && !isOutdated(tx, volumes)) recordUnwanted(tx, id)
+    })
+  }
+
+  private runRounds(view: ReadTx): void {
+    const busy = new Map<string, number>()
+    const occupy = (slots: readonly string[]): void =>
+      slots.forEach((slot) => busy.set(slot, (busy.get(slot) ?? 0) + 1))
+    for (const { slots } of this.rounds.running()) occupy(slots)
+    for (const [id, progress] of this.progress) {
+      const record = view.get('volumeStandby', id)
+      const isCurrent = record !== undefined && workKeyOf(record) === progress.workKey
+      if (!isCurrent || !mayWork(view, record)) this.rounds.cancel(id)
+      if (!isCurrent && !this.rounds.has(id)) this.progress.delete(id)
+      if (!record) for (const known of [this.avoided, this.urgentIds]) known.delete(id)
+    }
+    const due = view
+      .list('volumeStandby')
+      .map((record) => ({ record, atMs: this.dueAtMs(record) }))
+      .filter(({ record, atMs }) => atMs <= this.deps.clock.monotonicMs() && mayWork(view, record))
+      .sort((a, b) => a.atMs - b.atMs)
+    for (const { record } of due) {
+      const kind = record.last?.nodeId === record.targetId ? 'later' : 'first'
+      const slots = record.everyMs > 0 ? [`${kind} ${record.primaryId}`, `${kind} ${record.targetId}`] : []
+      if (slots.some((slot) => (busy.get(slot) ?? 0) >= roundsPerNodeMax)) continue
+      occupy(slots)
+      this.startRound(record, slots)
+    }
+  }
+
+  /** On the monotonic clock. */
+  private dueAtMs({ id, everyMs, last, targetId, overrun }: VolumeStandby): number {
+    const { clock } = this.deps
+    const progress = this.progress.get(id)
+    if (this.rounds.has(id)) return Infinity
+    if (this.urgentIds.has(id)) return 0
+    if (!progress) {
+      const waitMs = last?.nodeId === targetId && !last.isBeforeRestore ? last.momentMs + everyMs - clock.nowMs() : 0
+      // A moment in the future comes from a leader whose clock was ahead.
+      return clock.monotonicMs() + (waitMs > everyMs ? 0 : waitMs) - 1
+    }
+    const { startedMs, endedMs, failures } = progress
+    if (overrun && failures === 0 && everyMs > 0) return endedMs + heldCheckMs
+    if (failures > 0 || everyMs === 0)
+      return endedMs + Math.min(retryMs * 2 ** (failures - 1), Math.max(everyMs, retryMs))
+    // Rounds that take longer than planned must not keep the tasks paused most of the time.
+    return Math.max(startedMs + everyMs, endedMs + everyMs / 2)
+  }
+
+  private startRound(record: VolumeStandby, slots: string[]): void {
+    const fresh = { workKey: workKeyOf(record), startedMs: 0, endedMs: 0, failures: 0, imageError: '' }
+    const progress = this.progress.get(record.id) ?? fresh
+    progress.startedMs = this.deps.clock.monotonicMs()
+    progress.failures++
+    this.urgentIds.delete(record.id)
+    this.progress.set(record.id, progress)
+    const round = { record, progress, slots }
+    if (record.everyMs > 0) this.imageTransfers.start(`${record.id} ${progress.workKey}`, round)
+    this.rounds.start(record.id, round)
+  }
+
+  private async runRound({ record, progress }: Round, signal: AbortSignal): Promise<void> {
+    const round = new StandbyRound(this.deps, record, signal)
+    if (record.everyMs === 0) await round.retire()
+    else if (!(await round.isHeld())) {
+      await round.copy(() => progress.imageError)
+      this.avoided.delete(record.id)
+    }
+    progress.failures = 0
+  }
+
+  private async recordFailure({ record, progress: { failures } }: Round, thrown: unknown): Promise<void> {
+    const { id, targetId, volumes } = record
+    this.deps.log.warn('a standby copy has failed', { volumes, err: thrown })
+    const isPassing = ['unavailable', 'deadline', 'exhausted'].includes(kindOf(thrown))
+    // A daemon that restarts is no fault yet.
+    if (isPassing && failures === 1) return
+    // `invalid` is about the volume, so another node would not help.
+    const isOfTarget =
+      thrown instanceof StepError && thrown.nodeId === targetId && !isPassing && kindOf(thrown) !== 'invalid'
+    if (isOfTarget && failures >= targetFailuresMax) {
+      this.avoided.set(id, [...new Set([...(this.avoided.get(id) ?? []), targetId])])
+      this.plannedAtMs = -Infinity
+    }
+    await this.deps.store.update((tx) =>
+      changeStandby(tx, id, (current) => (workKeyOf(current) === workKeyOf(record) ? errorFields(thrown) : {})),
+    )
+  }
+
+  private async sendImages({ record, progress }: Round, signal: AbortSignal): Promise<void> {
+    const { primaryId, targetId, volumes } = record
+    const { deps } = this
+    const view = deps.store.view()
+    await sendImages(view, groupWith(groupsOn(view, primaryId), volumes).slots, {
+      allow: (id) => deps.allowImage(targetId, id),
+      ask: (image) => ask(deps, targetId, questions.moveImage, image, signal),
+    })
+    progress.imageError = ''
+  }
+}
+
+/** A move has the volumes to itself from its pause on, and a promotion needs the copy until it has ended. */
+function mayWork(tx: ReadTx, { volumes, primaryId, targetId, everyMs }: VolumeStandby): boolean {
+  const isReady = (id: string): boolean => tx.get('node', id)?.status.state === NodeState.ready
+  if (volumes.some((name) => tx.movesOfVolume(name).some(isPausing))) return false
+  // A restored swarm may yet choose the standby copy.
+  const locations = volumes.flatMap((name) => tx.byIdPrefix('volumeLocation', volumeLocationId(name), Infinity))
+  if (locations.some(({ nodeId, restore }) => restore && nodeId === primaryId)) return false
+  if (everyMs === 0) return isReady(primaryId) || !tx.get('node', primaryId)
+  return primaryId !== targetId && isReady(primaryId) && isReady(targetId)
+}
+
+function placesOf(tx: ReadTx, volume: string): string {
+  return tx
+    .byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
+    .map(({ nodeId }) => nodeId)
+    .join()
+}
+
+/** The loop that keeps standby copies of volumes. Start it while leading. */
+export function standbyLoop(deps: StandbyLoopDeps): StoreLoop {
+  return new StoreLoop(deps, StandbyLoop)
+}

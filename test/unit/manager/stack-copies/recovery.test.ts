@@ -1,0 +1,430 @@
+import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
+import { unavailable } from '#base/errors.js'
+import { reportRecovery } from '#manager/stack-copies/recovery/report.js'
+import { nextRecord, putRecord } from '#manager/stack-copies/rules/records.js'
+import { awaitsRecovery } from '#manager/stack-copies/rules/recovery.js'
+import { describeStackObjects } from '#manager/stack-copies/rules/stack-objects.js'
+import { restoreSteps } from '#manager/swarm-backup/restore-steps.js'
+import { placeSecretName } from '#model/backups/backup-place.js'
+import { directoryNameOf } from '#model/backups/directory-name.js'
+import type { MountSpec } from '#model/containers/container-spec.js'
+import type { Control } from '#model/control.js'
+import { directoryLocationPrefix } from '#model/data/directory-location.js'
+import type { HeldCopy } from '#model/data/volume-copy.js'
+import type { NodeId } from '#model/ids.js'
+import type { Availability } from '#model/node.js'
+import { questions } from '#model/questions/questions.js'
+import { currentRelease } from '#model/release.js'
+import type { Service, ServiceSpec } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { TaskState } from '#model/task-state.js'
+import { followAdvice } from '#test/support/advice.js'
+import { inJson } from '#test/support/cluster/asked-nodes.js'
+import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
+import { terminalOf } from '#test/support/data/manager-terminal.js'
+import { MemoryCatalog } from '#test/support/data/memory-catalog.js'
+import { controlFixture } from '../control/fixture.js'
+
+describe('the stacks of a swarm that was restored with its recovery file', () => {
+  const access = { repository: '/backups', credentials: 'RESTIC_PASSWORD=a', key: 'key' }
+  let manager: TestManager
+  let control: Control
+  let catalog: MemoryCatalog
+  /** The kinds of the jobs that nodes have finished. */
+  let jobs: string[]
+  let isStagingSlow: boolean
+  let held: Record<string, HeldCopy[]>
+  const settle = (ms = 15_000): Promise<void> => manager.pass(ms, 500)
+  const findPlace = () => ({ ...access, clusterId: manager.store.view().list('cluster')[0]?.id ?? '' })
+  const openCatalog = () => catalog.open(findPlace(), new AbortController().signal)
+  const serviceOf = (stack: string): Service =>
+    must(manager.store.view().byName('service', `${stack}_app`), 'it exists')
+  const listStates = (): string[] =>
+    reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks.map(({ Name, State }) => `${Name} ${State}`)
+
+  /** The image and node of the stack's task, or else why it waits. */
+  function stateOf(stack: string): string {
+    const task = manager.tasks(serviceOf(stack).id).find(({ desiredState }) => desiredState <= TaskState.running)
+    return (
+      (task?.status.state === TaskState.running
+        ? `${task.spec.container?.image} on ${task.nodeId}`
+        : task?.status.err) ?? ''
+    )
+  }
+
+  async function deploy(
+    stack: string,
+    mount: Partial<MountSpec> = {},
+    over: Partial<ServiceSpec> = {},
+    constraints = ['node.hostname==n1'],
+  ): Promise<void> {
+    const mounts = [
+      { type: 'volume' as const, source: `${stack}_data`, target: '/data', readOnly: false, consistency: '', ...mount },
+    ]
+    const placement = { constraints, preferences: [], maxReplicas: 0, platforms: [] }
+    const task = taskSpec({ container: containerSpec({ image: 'app:1', mounts }), placement })
+    await control.createService(serviceSpec(`${stack}_app`, { labels: { [stackLabel]: stack }, task, ...over }))
+    await settle(6_000)
+  }
+
+  async function deployWithDirectory(stack = 'blog'): Promise<void> {
+    await deploy(
+      stack,
+      { type: 'bind', source: '/srv/db' },
+      { labels: { [stackLabel]: stack, 'skep.shares-volumes': 'true' } },
+    )
+    const home = {
+      source: '/srv/db',
+      target: '/data',
+      serviceName: `${stack}_app`,
+      nodeId: 'n1' as NodeId,
+      nodeName: 'n1',
+    }
+    const id = `${directoryLocationPrefix('/srv/db', `${stack}_app`)}n1`
+    await manager.store.update((tx) => tx.create('directoryLocation', { ...home, id, role: 'home' }))
+  }
+
+  async function backUp(stack: string, timeMs = manager.clock.nowMs(), place = `${stack}_data`): Promise<void> {
+    const sources = [
+      {
+        ...(place.startsWith('/') ? { name: directoryNameOf(place), path: place } : { name: place }),
+        series: 'one',
+        bytes: 1,
+      },
+    ]
+    const group = {
+      snapshotId: 'a'.repeat(64),
+      timeMs,
+      nodeId: 'n1',
+      nodeName: 'n1',
+      sources,
+      users: [{ service: `${stack}_app`, slot: 1 }],
+    }
+    const summary = { stack, clusterId: findPlace().clusterId, timeMs, revision: 1, bytes: 1, isScheduled: true }
+    const { id } = await openCatalog().saveStack({
+      ...summary,
+      objects: describeStackObjects(manager.store.view(), stack),
+      data: [group],
+      images: [],
+      leftOut: [],
+    })
+    const last = {
+      id,
+      timeMs,
+      revision: 1,
+      bytes: 1,
+      pauseMs: 0,
+      fingerprint: '',
+      data: [group],
+      skipped: [],
+      leftOut: [],
+      heldIds: [],
+    }
+    await manager.store.update((tx) =>
+      putRecord(tx, { ...nextRecord(tx, { stack, schedule: '@daily', included: [] }, timeMs), last }),
+    )
+  }
+
+  async function upgrade(stack: string): Promise<void> {
+    await manager.updateSpec(serviceOf(stack).id, (spec) => ({
+      ...spec,
+      task: { ...spec.task, container: containerSpec({ ...spec.task.container, image: 'app:2' }) },
+    }))
+    await settle()
+  }
+
+  /** The node `new` takes the place of `n1` and `n2`. */
+  async function restoreSwarm({ hasRecoveryFile = true, isPaused = false } = {}): Promise<string[]> {
+    await manager.stop()
+    await manager.clock.advance(1_000)
+    for (const id of ['n1', 'n2']) manager.agent.silent.add(id)
+    const nowMs = manager.clock.nowMs()
+    const recovery = hasRecoveryFile ? { place: findPlace(), backups: (await openCatalog().list()).stacks } : undefined
+    const notes = await manager.store.update((tx) => {
+      for (const one of tx.list('cluster'))
+        tx.update('cluster', { ...one, backups: { repository: '/backups', key: 'key', createdMs: 0 } })
+      tx.create('secret', {
+        id: 'place' as never,
+        internal: false,
+        spec: { name: placeSecretName, labels: {}, data: Buffer.from('old') },
+      })
+      const node = testNode('new', {
+        managerStatus: { raftId: 1, address: '', leader: true, reachability: 'reachable' },
+      })
+      const description = { ...must(node.description, 'it has one'), engineVersion: currentRelease }
+      const availability = isPaused ? 'pause' : 'active'
+      tx.create('node', { ...node, description, spec: { ...node.spec, role: 'manager', availability } })
+      return restoreSteps.flatMap((step) =>
+        step(tx, { nodeId: 'new', nowMs, backupTimeMs: nowMs, ids: manager.ids, recovery }),
+      )
+    })
+    manager.start()
+    return notes
+  }
+
+  const setAvailability = (id: string, availability: Availability): Promise<void> =>
+    manager.setNode(id, (node) => ({ ...node, spec: { ...node.spec, availability } }))
+
+  async function bringBack(id: string): Promise<void> {
+    manager.agent.silent.delete(id)
+    await manager.setNode(id, (node) => ({ ...node, status: { ...node.status, state: 'ready' } }))
+    await manager.agent.poke()
+  }
+
+  beforeEach(async () => {
+    manager = await TestManager.lead(2)
+    control = controlFixture(Object.assign({}, manager, { cluster: manager.raft })).control
+    catalog = new MemoryCatalog(manager.clock)
+    Object.assign(manager.deps, { openCatalog: catalog.open })
+    jobs = []
+    held = {}
+    isStagingSlow = false
+    manager.askNode = inJson(async (nodeId, kind, body) => {
+      if (kind === questions.volumeCopies.kind) return { copies: held[nodeId] ?? [] }
+      if ([questions.volumeRestore, questions.volumeStandby].some((one) => one.kind === kind)) return { isDone: true }
+      if (kind !== questions.backupJob.kind) throw unavailable('it has no session')
+      const job = body as { kind: string }
+      if (job.kind === 'stage' && isStagingSlow) return {}
+      jobs.push(job.kind)
+      return { result: job.kind === 'swap' ? { kept: [] } : {} }
+    })
+  })
+  afterEach(() => manager[Symbol.asyncDispose]())
+
+  it('get the code of their backup although the state is newer, and start only with their data', async () => {
+    await deploy('shop')
+    await backUp('shop')
+    await upgrade('shop')
+    isStagingSlow = true
+    await restoreSwarm()
+    await settle(3_000)
+    assert.deepEqual([stateOf('shop'), listStates()], ['waits for the recovery of the swarm', ['shop restoring']])
+    assert.ok(awaitsRecovery(manager.store.view(), 'shop'))
+    await manager.stop()
+    manager.start()
+    isStagingSlow = false
+    await settle()
+    assert.deepEqual([stateOf('shop'), listStates()], ['app:1 on new', ['shop running']])
+    const { index } = manager.store.view()
+    await settle()
+    assert.equal(manager.store.view().index, index)
+  })
+
+  it('include one that is newer than the state, and not one that was removed before it', async () => {
+    for (const [stack, laterMs] of [
+      ['gone', 0],
+      ['late', 60_000],
+    ] as const) {
+      await deploy(stack)
+      await backUp(stack, manager.clock.nowMs() + laterMs)
+      await manager.store.update((tx) => tx.remove('service', serviceOf(stack).id))
+    }
+    await restoreSwarm()
+    await settle()
+    assert.deepEqual([stateOf('late'), listStates()], ['app:1 on new', ['late running']])
+  })
+
+  it('keep the data and code of a worker that returns during the download', async () => {
+    await deploy('shop')
+    await backUp('shop')
+    await upgrade('shop')
+    isStagingSlow = true
+    await restoreSwarm()
+    await settle(3_000)
+    await bringBack('n1')
+    isStagingSlow = false
+    await settle()
+    assert.deepEqual([stateOf('shop'), jobs.includes('swap')], ['app:2 on n1', false])
+  })
+
+  it('go on with a standby copy that is newer than their backup', async () => {
+    await deploy('shop')
+    await backUp('shop')
+    held = { n2: [{ kind: 'standby', id: 'copy', timeMs: manager.clock.nowMs() + 500 }] }
+    isStagingSlow = true
+    await restoreSwarm()
+    await bringBack('n2')
+    await settle(30_000)
+    assert.deepEqual([stateOf('shop'), listStates()], ['app:1 on n2', ['shop running']])
+  })
+
+  it('say how a paused recovery goes on', async () => {
+    await deploy('shop')
+    await backUp('shop')
+    await restoreSwarm({ isPaused: true })
+    await settle()
+    await followAdvice(terminalOf(manager, control), stateOf('shop'), 'rules/recovery.ts: node update --availability')
+    await settle(30_000)
+    assert.deepEqual(listStates(), ['shop running'])
+  })
+
+  it('name the hosts that may still have newer data, but not one that has returned', async () => {
+    await setAvailability('n2', 'pause')
+    await deploy('shop', { volume: { noCopy: false, subpath: '', labels: { 'skep.copies': '2' } } }, {}, [])
+    await setAvailability('n2', 'active')
+    await settle()
+    await backUp('shop')
+    isStagingSlow = true
+    await restoreSwarm()
+    await settle(3_000)
+    const findHosts = (): string | undefined =>
+      /If (.*) still exists, it may have newer data of shop_data/.exec(
+        reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks[0]?.Notes.join() ?? '',
+      )?.[1]
+    assert.equal(findHosts(), 'n1 or n2')
+    await bringBack('n2')
+    await settle(3_000)
+    assert.equal(findHosts(), 'n1')
+  })
+
+  it("ask for the user's choice at once if the newest copy was kept aside", async () => {
+    await deploy('shop')
+    await backUp('shop')
+    held = { new: [{ kind: 'kept', id: 'shop_data.old-a', timeMs: manager.clock.nowMs() + 500 }] }
+    await restoreSwarm()
+    await settle()
+    const [{ State, Waits } = assert.fail()] = reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks
+    assert.equal(State, 'blocked')
+    for (const text of [Waits.join(' '), stateOf('shop')])
+      assert.match(text, /newest copy .* "skep volume restore shop_data --id shop_data\.old-a --node new"/)
+  })
+
+  it('get a volume that they have shared from the newest backup of it', async () => {
+    for (const stack of ['blog', 'shop']) {
+      await deploy(stack, { source: 'media' }, { labels: { [stackLabel]: stack, 'skep.shares-volumes': 'true' } })
+      await backUp(stack, undefined, 'media')
+    }
+    await restoreSwarm()
+    await settle(30_000)
+    assert.deepEqual(
+      [stateOf('blog'), stateOf('shop'), jobs.filter((kind) => kind === 'swap').length],
+      ['app:1 on new', 'app:1 on new', 1],
+    )
+    const [blog] = reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks
+    assert.match(blog?.Notes.join() ?? '', /media is from the backup of stack shop/)
+  })
+
+  it('get a directory that they have shared from the newest backup of it', async () => {
+    for (const stack of ['blog', 'shop']) {
+      await deployWithDirectory(stack)
+      await backUp(stack, undefined, '/srv/db')
+    }
+    await restoreSwarm()
+    await settle(30_000)
+    assert.deepEqual(
+      [stateOf('blog'), stateOf('shop'), jobs.filter((kind) => kind === 'swap').length],
+      ['app:1 on new', 'app:1 on new', 1],
+    )
+    assert.match(
+      reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks[0]?.Notes.join() ?? '',
+      /from the backup of stack shop/,
+    )
+  })
+
+  it("wait for another stack's directory that they only read", async () => {
+    await deployWithDirectory()
+    await backUp('blog', undefined, '/srv/db')
+    await deploy('proxy', { type: 'bind', source: '/srv/db/public', readOnly: true })
+    isStagingSlow = true
+    await restoreSwarm()
+    await settle(6_000)
+    assert.equal(stateOf('proxy'), 'waits for the recovery of the swarm')
+    isStagingSlow = false
+    await settle()
+    assert.deepEqual(listStates(), ['blog running', 'proxy running'])
+  })
+
+  it('do not count as running right after a crash', async () => {
+    await deploy('shop')
+    await backUp('shop')
+    await restoreSwarm()
+    await settle()
+    await manager.store.update((tx) => {
+      for (const task of tx.tasksByService(serviceOf('shop').id))
+        tx.update('task', { ...task, status: { ...task.status, state: TaskState.failed } })
+    })
+    await settle(10_000)
+    assert.deepEqual([stateOf('shop'), listStates()], ['app:1 on new', ['shop starting']])
+    await settle(30_000)
+    assert.deepEqual(listStates(), ['shop running'])
+  })
+
+  it('do not start, and are not backed up, if their backup cannot be read', async () => {
+    await deploy('shop')
+    await backUp('shop')
+    await restoreSwarm()
+    catalog.failure = unavailable('the repository is damaged')
+    await settle(120_000)
+    assert.match(stateOf('shop'), /whose restore has failed/)
+    assert.match(
+      reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks[0]?.Waits.join() ?? '',
+      /damaged.*skep backup restore shop/,
+    )
+    assert.deepEqual([listStates(), awaitsRecovery(manager.store.view(), 'shop')], [['shop blocked'], true])
+  })
+
+  it('wait for a directory and a shared volume without a backup, until the user decides', async () => {
+    await deploy('shop', {}, { mode: { kind: 'replicated', replicas: 2 } })
+    await deployWithDirectory()
+    await restoreSwarm()
+    await settle()
+    assert.deepEqual(listStates(), ['blog blocked', 'shop blocked'])
+    const terminal = terminalOf(manager, control)
+    for (const stack of ['blog', 'shop'])
+      await followAdvice(terminal, stateOf(stack), 'rules/recovery.ts: volume confirm', {
+        fill: { NODE: 'new' },
+        add: ['--force'],
+      })
+    await settle(30_000)
+    assert.deepEqual(
+      [stateOf('blog'), stateOf('shop'), listStates()],
+      ['app:1 on new', 'app:1 on new', ['blog running', 'shop running']],
+    )
+  })
+
+  it('do not start with an empty volume that their backup lacks, even after its node has returned', async () => {
+    const mounts = ['data', 'media'].map((key) => ({
+      type: 'volume' as const,
+      source: `shop_${key}`,
+      target: `/${key}`,
+      readOnly: false,
+      consistency: '',
+    }))
+    await setAvailability('n2', 'pause')
+    await deploy('shop', {}, { task: taskSpec({ container: containerSpec({ mounts }) }) })
+    await backUp('shop')
+    await restoreSwarm()
+    await settle()
+    await bringBack('n1')
+    await settle()
+    assert.match(stateOf('shop'), /^waits for shop_media, which was not restored/)
+  })
+
+  it('say why they do not fit a host with too little memory, or of another architecture', async () => {
+    const mounts = (stack: string): MountSpec[] => [
+      { type: 'volume', source: `${stack}_data`, target: '/data', readOnly: false, consistency: '' },
+    ]
+    const fixedImage = { builds: [{ platform: 'linux/arm64', id: `sha256:${'a'.repeat(64)}` }], taggedAtMs: 1 }
+    const resources = { reservations: { nanoCpus: 0, memoryBytes: 9 * 1024 ** 3, generic: [] } }
+    await deploy('arm', {}, { task: taskSpec({ container: containerSpec({ mounts: mounts('arm'), fixedImage }) }) })
+    await deploy('big', {}, { task: taskSpec({ container: containerSpec({ mounts: mounts('big') }), resources }) })
+    for (const stack of ['arm', 'big']) await backUp(stack)
+    // The fake agent would run an image of any architecture.
+    manager.agent.silent.add('new')
+    await restoreSwarm()
+    await settle()
+    const [arm, big] = reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks.map(
+      ({ State, Waits }) => `${State}: ${Waits.join()}`,
+    )
+    assert.match(arm ?? '', /image of arm_app was built for linux\/arm64/)
+    assert.match(big ?? '', /^blocked: .*insufficient/)
+  })
+
+  it('have their directories named as missing if only a backup file is restored', async () => {
+    await deployWithDirectory()
+    const notes = await restoreSwarm({ hasRecoveryFile: false })
+    assert.match(notes.join('\n'), /^Not in the backup: the directory \/srv\/db of blog_app, on n1\./m)
+  })
+})

@@ -1,0 +1,57 @@
+import { strict as assert } from 'node:assert'
+import { listSnapshots } from '#manager/stack-copies/rules/snapshots.js'
+import { deployAndWrite, deployTwice, shopOf } from './rollback-steps.js'
+import { runCommand } from './run-command.js'
+import type { World } from './world.js'
+
+describe('skep stack rollback --data', () => {
+  let world: World
+  const run = (flags: string) => runCommand(world, `stack rollback shop --data ${flags}`.trim())
+  const readDisks = (): string => [...new Set(world.disks.values())].join()
+
+  beforeEach(async () => {
+    world = await deployTwice()
+  })
+  afterEach(() => world[Symbol.asyncDispose]())
+
+  it('states the exact moment, and changes nothing without a terminal', async () => {
+    const moment = new Date(listSnapshots(world.view, 'shop')[0]?.description.timeMs ?? NaN).toISOString()
+    const { code, stderr } = await run('')
+    assert.ok(stderr.includes(`Writes since ${moment} are dropped`), stderr)
+    assert.match(stderr, /add --yes. Nothing was changed/)
+    assert.deepEqual([code, world.view.count('stackRestore')], [1, 0])
+  })
+
+  it('applies the plan that it has shown, and only once', async () => {
+    const planned = await run('--plan')
+    assert.deepEqual([planned.code, readDisks()], [2, 'tuesday'])
+    const [flags = ''] = /--if-plan \w+/.exec(planned.stdout) ?? []
+    const { code, stdout } = await run(flags)
+    assert.deepEqual([code, readDisks()], [0, 'monday'])
+    assert.match(stdout, /runs as revision 3.\nTo undo this, run "skep stack rollback shop --data --to 2"/)
+    assert.doesNotMatch(stdout, /backup/)
+    assert.match((await run(flags)).stderr, /a rollback with data already/)
+    assert.match((await run(`${flags} --to 1`)).stderr, /no longer plan/)
+  })
+
+  it('leaves the rollback running with --detach and after --timeout, and follows it again without asking', async () => {
+    let release = (): void => undefined
+    const released = new Promise<void>((resolve) => (release = resolve))
+    world.beforeJob = (kind) => (kind === 'swap' ? released : undefined)
+    assert.equal((await run('--yes --detach')).code, 0)
+    const { code, stdout, stderr } = await run('--timeout 500ms')
+    assert.match(stdout + stderr, /already being rolled back.*Stopped waiting after 500ms. The rollback goes on/s)
+    assert.equal(code, 124)
+    release()
+    assert.deepEqual([await world.finish(), readDisks()], ['done', 'monday'])
+  })
+
+  it('exits with 1 and names the way back if the stack does not run afterwards', async () => {
+    await deployAndWrite(world, shopOf(3), 'wednesday')
+    for (const { data } of world.keptOn(world.nodeOf('shop_db')).sets.values()) data.set('shop_data', 'damaged')
+    const { code, stdout, stderr } = await run('--yes')
+    assert.match(stdout + stderr, /--data --to 3".*does not run after its rollback: db: /s)
+    assert.equal(code, 1)
+    assert.deepEqual([(await run('--yes --to 3')).code, readDisks()], [0, 'wednesday'])
+  })
+})

@@ -1,0 +1,165 @@
+import { randomBytes } from 'node:crypto'
+import { must } from '#base/assert.js'
+import { delay } from '#base/clock.js'
+import { proposePlace } from '#manager/stack-copies/setup/propose-place.js'
+import { backupLoop } from '#manager/volume-copies/backups/backup-loop.js'
+import type { StoreLoop } from '#manager/store/store-loop.js'
+import type { ReadTx } from '#manager/store/store.js'
+import type { OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
+import type { StackBackupRecord } from '#model/backups/stack-backup-record.js'
+import type { LeftOutReason, StackDescription } from '#model/backups/stack-backup.js'
+import type { ContainerSpec, MountSpec } from '#model/containers/container-spec.js'
+import type { Control } from '#model/control.js'
+import type { NamedImage } from '#model/images/pinned-image.js'
+import type { NodeState } from '#model/node.js'
+import { questions } from '#model/questions/questions.js'
+import type { ServiceSpec } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
+import { MemoryCatalog } from '#test/support/data/memory-catalog.js'
+import { controlFixture } from '../control/fixture.js'
+
+export function volume(source: string, labels: Record<string, string> = {}): MountSpec {
+  const options = { noCopy: false, subpath: '', labels }
+  return { ...bind(source), type: 'volume', target: `/${source.replace(/\W/g, '')}`, volume: options }
+}
+
+export function bind(source: string, readOnly = false): MountSpec {
+  return { type: 'bind', source, target: source, readOnly, consistency: '' }
+}
+
+type Settings = Partial<Pick<ServiceSpec, 'labels' | 'mode'>> & { node?: string; container?: Partial<ContainerSpec> }
+
+/** A leader with the nodes `n1` to `n3`, which save whatever they are told. */
+export class ScheduleFixture implements AsyncDisposable {
+  readonly control: Control
+  readonly catalog: MemoryCatalog
+  readonly orders: (OrderOf<'save'> & { nodeId: string })[] = []
+  /** What the nodes do with the source of this name or path, instead of saving it. */
+  readonly faults = new Map<string, Error | LeftOutReason | 'hangs'>()
+  /** The images of the nodes, by `NODE NAME`. */
+  readonly images = new Map<string, NamedImage>()
+  /** How often the swarm's state was taken. */
+  swarmCount = 0
+  private loop: StoreLoop
+
+  private constructor(readonly manager: TestManager) {
+    manager.leaveOut('backup loop')
+    this.catalog = new MemoryCatalog(manager.clock)
+    this.control = controlFixture(Object.assign({}, manager, { cluster: manager.raft })).control
+    this.loop = this.startLoop()
+  }
+
+  /** It is 04:00, so the first night is far away. */
+  static async start(): Promise<ScheduleFixture> {
+    const swarm = new ScheduleFixture(await TestManager.lead(3))
+    await swarm.pass((28 * 60 - ((swarm.manager.clock.nowMs() / 60_000) % (24 * 60))) % (24 * 60))
+    await swarm.setUp('/backups', 'first')
+    return swarm
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.loop[Symbol.asyncDispose]()
+    await this.manager[Symbol.asyncDispose]()
+  }
+
+  get view(): ReadTx {
+    return this.manager.store.view()
+  }
+
+  setUp(repository: string, repositoryId: string): Promise<void> {
+    return this.control.setBackupPlace({ ...proposePlace(this.view, { repository }, randomBytes), repositoryId })
+  }
+
+  pass(minutes: number): Promise<void> {
+    return this.manager.pass(minutes * 60_000, Math.max(2_000, minutes * 400))
+  }
+
+  async backUpNow(...stacks: string[]): Promise<void> {
+    await this.control.requestBackups(stacks)
+    await this.pass(0.2)
+  }
+
+  /** A name such as `shop_db` puts the service into a stack. */
+  async deploy(name: string, mounts: MountSpec[], { node, container, labels, ...rest }: Settings = {}): Promise<void> {
+    const placement = { constraints: node ? [`node.id==${node}`] : [], preferences: [], maxReplicas: 0, platforms: [] }
+    const spec = serviceSpec(name, {
+      ...rest,
+      labels: { ...labels, ...(name.includes('_') && { [stackLabel]: name.replace(/_.*/, '') }) },
+      task: taskSpec({ container: containerSpec({ image: 'db:1', mounts, ...container }), placement }),
+    })
+    const old = this.view.byName('service', name)
+    await (old ? this.control.updateService(old.id, old.meta.version, spec, false) : this.control.createService(spec))
+    await this.pass(0.4)
+  }
+
+  recordOf(stack: string): StackBackupRecord {
+    return must(this.view.get('stackBackup', stack), `${stack} has a record`)
+  }
+
+  backupsOf(stack: string): StackDescription[] {
+    return this.catalog.descriptions.filter((one) => one.stack === stack)
+  }
+
+  lastOf(stack: string): StackDescription {
+    return must(this.backupsOf(stack).at(-1), `${stack} has a backup`)
+  }
+
+  async setState(id: string, state: NodeState): Promise<void> {
+    this.manager.agent.silent[state === 'ready' ? 'delete' : 'add'](id)
+    await this.manager.setNode(id, (node) => ({ ...node, status: { ...node.status, state } }))
+    await this.manager.agent.poke()
+  }
+
+  async replaceLeader(): Promise<void> {
+    await this.loop[Symbol.asyncDispose]()
+    this.loop = this.startLoop()
+  }
+
+  private startLoop(): StoreLoop {
+    const askNode = nodesAnswering(
+      questions.backupJob,
+      async (nodeId, { kind, order }, signal) => {
+        if (kind === 'save') return { result: await this.save(nodeId, order as OrderOf<'save'>, signal) }
+        for (const { id } of (order as OrderOf<'saveImages'>).images) this.catalog.imageIds.add(id)
+        return { result: {} }
+      },
+      nodesAnswering(
+        questions.backupSchedules,
+        () => ({ reports: [], idleMs: 3_600_000 }),
+        nodesAnswering(questions.namedImage, (nodeId, name) => this.images.get(`${nodeId} ${name}`)),
+      ),
+    )
+    const holdersOf = (id: string): string[] => (this.faults.has(id) ? [] : ['n2'])
+    const stacks = { openCatalog: this.catalog.open, holdersOf, takeSwarmBackup: () => this.takeState() }
+    const loop = backupLoop({ ...this.manager.deps, askNode, stacks })
+    loop.start()
+    return loop
+  }
+
+  private async *takeState(): AsyncGenerator<Uint8Array> {
+    yield Buffer.from(String(++this.swarmCount))
+  }
+
+  private async save(nodeId: string, order: OrderOf<'save'>, signal: AbortSignal): Promise<ResultOf<'save'>> {
+    const { clock } = this.manager
+    const made = {
+      ID: `snapshot${this.orders.push({ ...order, nodeId })}`,
+      Time: new Date(clock.nowMs()).toISOString(),
+    }
+    const origin = { Origin: '', Foreign: false, Hostname: nodeId, NodeID: nodeId, Scheduled: order.isScheduled }
+    const backup = { ...made, ...origin, Volumes: [], Bytes: 0 }
+    const result: ResultOf<'save'> = { backup, sources: [], skipped: [], pauseMs: 5, heldIds: [] }
+    for (const source of order.sources) {
+      let fault = this.faults.get(source.path ?? source.name)
+      for (; fault === 'hangs'; fault = this.faults.get(source.path ?? source.name)) await delay(clock, 1_000, signal)
+      if (fault instanceof Error) throw fault
+      if (fault) result.skipped.push({ name: source.name, reason: fault })
+      else result.sources.push({ ...source, series: 'series', bytes: 100 })
+    }
+    for (const name of order.optedOut ?? []) result.skipped.push({ name, reason: 'opted-out' })
+    return result
+  }
+}
