@@ -1,5 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { storeChangeCodecOf } from '#wire/encoding/object-codecs.js'
+import { fromRestoreMessage, toRestoreMessage, type RestoreMessage } from '#wire/encoding/restore-codec.js'
 import { idOf, type ChangeCodec, type ReleasedAddress, type StoreAction, type TasksBefore } from './change.js'
 import { guardFor, passGuard } from './release-guard.js'
 import { storedTask } from './stored-task.js'
@@ -7,11 +8,12 @@ import { declarations, tableNames, type TableName, type Tables } from './tables.
 import { progressSince, withProgress, type TaskProgress } from './task-progress.js'
 
 /** The message `StoreAction`. The object is in the field with the name of its table. A removal has only an `id`. */
-export interface WireAction extends Partial<Tables> {
+export interface WireAction extends Partial<Omit<Tables, 'stackRestore'>> {
   action: 'create' | 'update' | 'remove' | 'progress'
   table: TableName
   id: string
   progress?: TaskProgress | undefined
+  stackRestore?: RestoreMessage
 }
 
 /** The message `StoreChange`. */
@@ -59,7 +61,8 @@ function toWire(action: StoreAction, before: TasksBefore | undefined): WireActio
   written.table = action.table
   written.id = idOf(action)
   if (progress) written.progress = progress
-  else if (action.action !== 'remove') written[action.table] = action.object
+  else if (action.action !== 'remove')
+    written[action.table] = action.table === 'stackRestore' ? toRestoreMessage(action.object) : action.object
   return written as WireAction
 }
 
@@ -86,5 +89,7 @@ function toAction(written: WireAction, before: TasksBefore | undefined): StoreAc
     throw invalid(`a change of the ${table} ${id} has no object`)
   if (written.task && table === 'task')
     return { table, action, object: storedTask(written.task, written.task.meta, undefined) }
+  if (written.stackRestore && table === 'stackRestore')
+    return { table, action, object: fromRestoreMessage(written.stackRestore) }
   return { table, action, object } as StoreAction
 }

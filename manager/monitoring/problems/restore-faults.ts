@@ -1,5 +1,6 @@
 import { asSentence } from '#base/sentence.js'
-import { describeRepair, hasRestoreEnded, isSwitching, nameRestore } from '#model/backups/stack-restore.js'
+import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
+import { hasRestoreEnded, isSwitching } from '#model/backups/stack-restore.js'
 import { isDeadHost } from '#model/hosts/outages.js'
 import { stackSubject, type Fault } from '#model/monitoring/problem.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
@@ -13,18 +14,19 @@ const switchMaxMs = 10 * 60_000
 
 export function stuckRestoreFaults(tx: ReadTx, nowMs: number): Fault[] {
   return tx.list('stackRestore').flatMap((restore): Fault[] => {
-    const { stack, phase, error, isDrill, isMixed, changedAtMs, parts } = restore
+    const { stack, phase, error, isMixed, changedAtMs, parts } = restore
+    const { name, repair, isThrowaway } = policyOf(restore)
     const limitMs = error !== '' ? obstacleMaxMs : isSwitching(phase) ? switchMaxMs : Infinity
-    if (isDrill || (hasRestoreEnded(phase) ? !isMixed : nowMs - changedAtMs < limitMs)) return []
+    if (isThrowaway || (hasRestoreEnded(phase) ? !isMixed : nowMs - changedAtMs < limitMs)) return []
     const effect = isMixed ? ', and its services are stopped' : ''
     const wait = phase === 'stopping' ? 'Its old tasks have not ended.' : 'Its nodes have not put the data in place.'
-    const remedy = restore.fromSnapshot ? `${describeRepair(restore)}.` : 'Fix the cause, then restore the stack again.'
+    const remedy = isFromSnapshot(restore) ? `${repair}.` : 'Fix the cause, then restore the stack again.'
     return [
       {
         code: 'restore-stuck',
         subject: stackSubject(stack),
         level: 'problem',
-        message: `The ${nameRestore(restore)} of stack ${stack} is stuck${effect}. ${error === '' ? wait : asSentence(error)}`,
+        message: `The ${name} of stack ${stack} is stuck${effect}. ${error === '' ? wait : asSentence(error)}`,
         ...(hasRestoreEnded(phase) && { remedy }),
         nodeId: parts.find(({ nodeId }) => isDeadHost(tx.get('node', nodeId)))?.nodeId ?? '',
       },

@@ -43,7 +43,7 @@ export async function beginRestore(deps: DrillDeps, drill: Drill, signal: AbortS
   const description = await deps.openCatalog(place, signal).readStack(backup.id)
   const facts = { ...surveyBackup(description, copy), startedAtMs, backupId: backup.id, backupTimeMs: backup.timeMs }
   const missing = findMissingData(description)
-  const order = { stack: copy, original: stack, backupId: backup.id, actor: drillActor, isDrill: true }
+  const order = { kind: 'test', stack: copy, original: stack, backupId: backup.id, actor: drillActor } as const
   await store.update((tx) => {
     if (!updateRun(tx, drill, { ...facts, phase: 'restoring' })) return
     if (missing) beginRemoval(tx, stack, copy, missing, clock.nowMs())

@@ -77,7 +77,7 @@ async function tryFork(deps: ChangeDeps, request: ForkRequest, actor: Actor) {
   const { description } = describeForSnapshot(view, original)
   const fork = { openings: readOpenings(view, request, description), lifetime: chooseLifetime(view, request) }
   const backupId = deps.ids.objectId()
-  const order: RestoreOrder = { stack, original, actor, backupId, fromSnapshot: true, isDrill: false, fork }
+  const order: RestoreOrder = { kind: 'fork', stack, original, actor, backupId, fork }
   const planned = await planRestore(deps, order, description)
   using limit = new TimeLimit(deps.clock, askTimeoutMs, () => unavailable('the nodes do not list their volumes'))
   await checkNoLeftovers(deps, planned, limit.signal)

@@ -79,7 +79,7 @@ function advanceStack(
   if (shared.some(({ provider }) => provider.phase !== 'back')) return {}
   const adopted = shared.filter((data) => adoptData(tx, data))
   const kept = { keptSources: [...keptSources, ...adopted.map((data) => data.name)] }
-  const order = { stack: name, original: name, backupId, actor, isDrill: false, recovery: kept }
+  const order = { kind: 'recovery', stack: name, original: name, backupId, actor, ...kept } as const
   startRestore(tx, order, ids.objectId(), clock.nowMs())
   const ofShared = adopted.map(
     ({ place, provider }) => `${place} is from the backup of stack ${provider.name}, which shares it.`,

@@ -1,5 +1,6 @@
 import { invalid } from '#base/errors.js'
 import type { RestoreTarget } from '#model/backups/backup-jobs.js'
+import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
 import type { SavedGroup, StackDescription, StackObjects } from '#model/backups/stack-backup.js'
 import type { RestoreOrder, ServiceSlot } from '#model/backups/stack-restore.js'
 import { describeEgress } from '#model/stacks/copy-summary.js'
@@ -32,12 +33,13 @@ export const placeNameOf = ({ to }: RestoreTarget): string => to.path ?? to.name
 
 /** What the restored stack consists of. It does not depend on the swarm, so every leader gets the same. */
 export function listContents(order: RestoreOrder, backup: StackDescription, isSealed: boolean): Contents {
-  const { stack, original, isDrill, recovery, fromSnapshot, fork } = order
+  const { kind, stack, original, keptSources, fork } = order
+  const fromSnapshot = isFromSnapshot(order)
   const description = fromSnapshot ? backup : withUnsavedMembers(backup)
-  const copy = stack === original ? undefined : renameStack(description, stack)
+  const copy = policyOf(order).isCopy ? renameStack(description, stack) : undefined
   const named = copy?.objects ?? description.objects
   const { objects, changes } = isSealed
-    ? sealObjects(named, { stack, original, isDrill, ...(fork && { openings: fork.openings }) })
+    ? sealObjects(named, { stack, original, isDrill: kind === 'test', ...(fork && { openings: fork.openings }) })
     : { objects: named, changes: [] }
   checkVolumeNames(objects)
   const rename = (slots: readonly ServiceSlot[]): ServiceSlot[] =>
@@ -50,7 +52,7 @@ export function listContents(order: RestoreOrder, backup: StackDescription, isSe
   const older = fromSnapshot ? listReplicasOfPrimaries(description) : listOlderMinorities(description)
   const groups = description.data.map((saved): DataGroup => {
     const emptied = choices.flatMap((choice) => choice.emptied).filter(({ group }) => group === saved)
-    const sources = saved.sources.filter(({ name }) => !recovery?.keptSources.includes(name))
+    const sources = saved.sources.filter(({ name }) => !keptSources?.includes(name))
     const targets = sources.flatMap(({ name, path }): RestoreTarget[] => {
       const from = emptied.some(({ names }) => names.includes(name)) ? {} : { from: name }
       if (!copy) return [{ ...from, to: { name, ...(path !== undefined && { path }) } }]

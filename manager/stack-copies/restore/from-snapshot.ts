@@ -1,5 +1,6 @@
 /* A snapshot has its description in the store, and can be restored only on the nodes that keep its data. */
 import { conflict, StatusError, unavailable } from '#base/errors.js'
+import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
 import type { RestoreOrder, StackRestore } from '#model/backups/stack-restore.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { NodeState } from '#model/node.js'
@@ -9,8 +10,8 @@ import { describeUnusable } from '../rules/snapshot-choice.js'
 import { placeNameOf, type DataGroup } from './contents.js'
 import { findNewHome, isPath } from './homes.js'
 
-export const findSnapshotOf = (tx: ReadTx, { fromSnapshot, backupId }: RestoreOrder): StackSnapshot | undefined =>
-  fromSnapshot ? tx.get('stackSnapshot', backupId) : undefined
+export const findSnapshotOf = (tx: ReadTx, order: RestoreOrder): StackSnapshot | undefined =>
+  isFromSnapshot(order) ? tx.get('stackSnapshot', order.backupId) : undefined
 
 /** Throws with the code `not-kept` unless the snapshot is kept. One that is gone has no services in its description. */
 export function getKeptSnapshot(tx: ReadTx, order: RestoreOrder): StackSnapshot {
@@ -21,7 +22,7 @@ export function getKeptSnapshot(tx: ReadTx, order: RestoreOrder): StackSnapshot 
 }
 
 /** Throws unless each node of the snapshot is ready, and still has the data that the snapshot is to replace. */
-export function checkSnapshotNodes(tx: ReadTx, { stack, original }: RestoreOrder, groups: readonly DataGroup[]): void {
+export function checkSnapshotNodes(tx: ReadTx, order: RestoreOrder, groups: readonly DataGroup[]): void {
   for (const { saved, targets, users } of groups) {
     const { nodeId, nodeName } = saved
     const node = tx.get('node', nodeId)
@@ -29,11 +30,11 @@ export function checkSnapshotNodes(tx: ReadTx, { stack, original }: RestoreOrder
     if (!node) throw conflict(`${place}, which has left the swarm. Restore a backup instead`)
     if (!keepsItsFiles(node)) throw conflict(`${place}, which is down. Bring it back, or restore a backup`)
     if (node.status.state !== NodeState.ready) throw unavailable(`${place}, which is not connected. Try again soon`)
-    for (const name of stack === original ? targets.map(placeNameOf) : []) {
+    for (const name of policyOf(order).isCopy ? [] : targets.map(placeNameOf)) {
       const holders = groups.filter((group) => group.targets.map(placeNameOf).includes(name))
       const home = findNewHome(
         tx,
-        stack,
+        order.stack,
         name,
         users,
         holders.map((group) => group.saved.nodeId),

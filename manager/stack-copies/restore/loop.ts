@@ -1,4 +1,5 @@
 import { errorCodeOf, kindOf, messageOf } from '#base/errors.js'
+import { isFromSnapshot } from '#model/backups/restore-kind.js'
 import { describeHalfRestored, hasRestoreEnded, isPreparing, type StackRestore } from '#model/backups/stack-restore.js'
 import { NodeState } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -131,7 +132,7 @@ class StackRestorer implements LoopHandler {
     await store.update((tx) => {
       const present = tx.get('stackRestore', restore.id)
       if (!present || workKeyOf(present) !== key) return
-      const mayConsume = present.fromSnapshot && !present.consumesSnapshot && present.phase !== 'planning'
+      const mayConsume = isFromSnapshot(present) && !present.consumesSnapshot && present.phase !== 'planning'
       if (outcome === 'no-room' && mayConsume) tx.update('stackRestore', { ...present, consumesSnapshot: true })
       // No further attempt brings back a snapshot that is gone, so even a swap has to end.
       else if (isPreparing(present.phase) ? !mayPass : errorCodeOf(thrown) === 'not-kept')

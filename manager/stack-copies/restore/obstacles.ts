@@ -1,6 +1,7 @@
 import { conflict, messageOf, StatusError, withMessage } from '#base/errors.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
-import { isRollback, nameRestore, type RestoreOrder, type RestorePart } from '#model/backups/stack-restore.js'
+import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
+import type { RestoreOrder, RestorePart } from '#model/backups/stack-restore.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { protectedError } from '#model/access/protection.js'
@@ -29,8 +30,8 @@ export function choosePlace(tx: ReadTx, order: Pick<RestoreOrder, 'place'>): Bac
   return place
 }
 
-export function checkRights(tx: ReadTx, { stack, original, actor, place, fork }: Omit<RestoreOrder, 'backupId'>): void {
-  if (fork) return checkMayFork(tx, actor, original, stack)
+export function checkRights(tx: ReadTx, { kind, stack, original, actor, place }: Omit<RestoreOrder, 'backupId'>): void {
+  if (kind === 'fork') return checkMayFork(tx, actor, original, stack)
   for (const name of [original, stack]) {
     checkStackName(name)
     checkMayDeploy(tx, actor, name)
@@ -41,17 +42,18 @@ export function checkRights(tx: ReadTx, { stack, original, actor, place, fork }:
 
 /** Throws unless the actor may put a backup of the original in the stack's place now. */
 export function checkMayRestore(tx: ReadTx, order: RestoreOrder): void {
-  const { stack, original, actor, recovery } = order
+  const { stack, actor } = order
+  const { isCopy, isUnattended } = policyOf(order)
   checkRights(tx, order)
   // Only another restore can start a stack whose restore has broken off.
-  if (recovery || hasMixedData(tx, stack)) return
+  if (isUnattended || hasMixedData(tx, stack)) return
   const exists = membersOf(tx, stack, 'service').length > 0
-  if (stack !== original && (exists || sourceOf(tx, stack)))
+  if (isCopy && (exists || sourceOf(tx, stack)))
     throw conflict(`stack ${stack} exists already: choose another name for the copy`)
-  if (exists && isProtected(tx, stack)) throw protectedError(stack, `a ${nameRestore(order)} cannot replace its data`)
-  if (isRollback(order)) checkDataAtRest(tx, stack)
+  if (exists && isProtected(tx, stack)) throw protectedError(stack, `a ${policyOf(order).name} cannot replace its data`)
+  if (order.kind === 'rollback') checkDataAtRest(tx, stack)
   // A rollback holds a followed stack, which must not keep its deployer from undoing it.
-  if (isRollback(order) && !holdOf(tx, stack)?.isByAdmin) return
+  if (order.kind === 'rollback' && !holdOf(tx, stack)?.isByAdmin) return
   const hold = explainHold(tx, stack, actor)
   if (hold !== undefined) throw new StatusError('forbidden', hold)
 }
@@ -83,18 +85,18 @@ export function checkOtherUsers(
   { targets, users }: DataGroup,
   nodeId: string,
 ): string[] {
-  const { stack, actor, recovery } = order
+  const { kind, stack, actor } = order
   const rights = rightsOf(tx, actor)
   return targets.map(placeNameOf).flatMap((name) => {
     // In a recovery, the others have lost this data too.
-    const homeId = recovery ? undefined : findHome(tx, stack, name, users)?.nodeId
+    const homeId = kind === 'recovery' ? undefined : findHome(tx, stack, name, users)?.nodeId
     const others = [...new Set([nodeId, homeId ?? nodeId])].flatMap((id) => listOtherUsers(tx, stack, id, [name]))
     return others.map(({ spec }) => {
       const other = shownServiceName(tx, rights, spec)
       if (slotCountOf(spec) === 0 && rights.role === 'admin') return `${other} also gets the restored ${name}`
       const remedy = rights.role === 'admin' ? 'Scale it to 0 or remove it first' : 'Ask an admin'
-      const orCopy = order.fromSnapshot ? '' : ', or restore a copy with --as'
-      throw conflict(`${other} also uses ${name}, which the ${nameRestore(order)} would replace. ${remedy}${orCopy}`)
+      const orCopy = isFromSnapshot(order) ? '' : ', or restore a copy with --as'
+      throw conflict(`${other} also uses ${name}, which the ${policyOf(order).name} would replace. ${remedy}${orCopy}`)
     })
   })
 }

@@ -1,5 +1,6 @@
 import { conflict, StatusError, unavailable } from '#base/errors.js'
-import { nameSource, type RestoreOrder, type RestorePart, type ServiceSlot } from '#model/backups/stack-restore.js'
+import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
+import type { RestoreOrder, RestorePart, ServiceSlot } from '#model/backups/stack-restore.js'
 import { localVolumesOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { keepsData, writtenDataOf } from '#model/data/task-data.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
@@ -61,7 +62,7 @@ export class DataPlacer {
     const home = this.findHomeNode(unit)
     const node = staged ? this.before.get('node', staged.nodeId) : (tie?.node ?? home)
     if (!node) return false
-    if (tie && tie.node.id !== node.id && this.order.fromSnapshot)
+    if (tie && tie.node.id !== node.id && isFromSnapshot(this.order))
       throw conflict(
         `${tie.name} is on ${nodeName(tie.node)}, but its task also needs ${unit.names.join(', ')} on ${nodeName(node)}. Move it there first`,
       )
@@ -124,7 +125,7 @@ export class DataPlacer {
 
   /** A node with data that the tasks keep, because the restore does not replace it. */
   private findTie(unit: Unit): { node: Node; name: string } | undefined {
-    const { stack, recovery } = this.order
+    const { stack, keptSources } = this.order
     for (const { service, slot } of this.slotsOf(unit).slots.filter((one) => keepsData(one.service.spec))) {
       const user = volumeUserOf(service, slot)
       const used = [...localVolumesOf(user).map(({ name }) => name), ...writtenDataOf(user).map(({ source }) => source)]
@@ -133,11 +134,10 @@ export class DataPlacer {
         if (!home) continue
         const node = this.before.get('node', home.nodeId)
         if (node && keepsItsFiles(node)) return { node, name }
-        if (recovery?.keptSources.includes(name)) throw conflict(`${name} is on ${home.nodeName}, which is down`)
-        // A recovery makes such a task wait, because nobody has agreed to a plan.
-        if (!recovery)
+        if (keptSources?.includes(name)) throw conflict(`${name} is on ${home.nodeName}, which is down`)
+        if (!policyOf(this.order).isUnattended)
           this.notes.push(
-            `${name} starts empty, because the ${nameSource(this.order)} lacks it and ${home.nodeName} is lost`,
+            `${name} starts empty, because the ${policyOf(this.order).source} lacks it and ${home.nodeName} is lost`,
           )
       }
     }
@@ -147,9 +147,9 @@ export class DataPlacer {
   /** Data that several replicas have under one name has no record, and goes back to the node that it came from. */
   private findHomeNode(unit: Unit): Node | undefined {
     const { groups, users } = unit
-    const { stack, original } = this.order
+    const { stack } = this.order
     const [home] = listSources(unit).flatMap((name) => findHome(this.before, stack, name, users) ?? [])
-    const saved = stack === original ? groups[0]?.saved.nodeId : undefined
+    const saved = policyOf(this.order).isCopy ? undefined : groups[0]?.saved.nodeId
     const isShared = this.slotsOf(unit).slots.some(
       ({ service, slot }) =>
         (slotCountOf(service.spec) ?? Infinity) > 1 &&
@@ -179,8 +179,8 @@ export class DataPlacer {
 
   /** A stack with fewer replicas is better than none, and a recovery brings back whatever it can. */
   private checkOtherTasks(placed: readonly ServiceSlot[]): void {
-    const { stack, isDrill, recovery } = this.order
-    for (const service of membersOf(this.after, stack, 'service')) {
+    const { needsRoomFor } = policyOf(this.order)
+    for (const service of membersOf(this.after, this.order.stack, 'service')) {
       const { name } = service.spec
       const open = this.after
         .tasksByService(service.id)
@@ -190,7 +190,8 @@ export class DataPlacer {
         const node = this.placer.chooseNode(group, () => undefined)
         if (typeof node === 'string') {
           const hasNone = at === 0 && !placed.some((one) => one.service === name)
-          if (isDrill || (hasNone && !recovery)) throw noRoom(`no node can run ${name}: ${node}`)
+          if (needsRoomFor === 'every-task' || (hasNone && needsRoomFor === 'every-service'))
+            throw noRoom(`no node can run ${name}: ${node}`)
           this.notes.push(`tasks of ${name} will wait: ${node}`)
           break
         }

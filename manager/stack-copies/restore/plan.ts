@@ -1,4 +1,5 @@
 import { notFound } from '#base/errors.js'
+import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
 import type { StackDescription } from '#model/backups/stack-backup.js'
 import type { RestoreOrder, RestorePart, StackRestore } from '#model/backups/stack-restore.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
@@ -34,26 +35,27 @@ export async function planRestore(
   description: StackDescription,
   decided?: Pick<StackRestore, 'parts' | 'isSealed'>,
 ): Promise<PlannedRestore> {
-  const { stack, original } = order
+  const { kind, stack, original } = order
+  const { isCopy, seal, isUnattended } = policyOf(order)
   const before = deps.store.view()
   checkMayRestore(before, order)
   if (description.stack !== original) throw notFound(`stack ${original} has no backup ${order.backupId}`)
   // The grant covers all that the original has, also what only admins could have mounted there.
-  if (!order.fork || !isGranted(before, [stack], 'fork', original))
-    checkMayUseBackup(before, order.actor, description, stack !== original)
-  const hasOriginal = stack !== original && membersOf(before, original, 'service').length > 0
-  const isSealed = decided?.isSealed ?? (order.isDrill || order.fork !== undefined || hasOriginal)
+  if (kind !== 'fork' || !isGranted(before, [stack], 'fork', original))
+    checkMayUseBackup(before, order.actor, description, isCopy)
+  const hasOriginal = membersOf(before, original, 'service').length > 0
+  const isSealed = decided?.isSealed ?? (seal === 'always' || (seal === 'if-the-original-exists' && hasOriginal))
   const { objects, groups: all, notes } = listContents(order, description, isSealed)
   const groups = all.filter(({ saved }) => decided?.parts.some((part) => part.snapshotId === saved.snapshotId) ?? true)
   checkNoMoves(before, groups)
-  if (order.fromSnapshot) checkSnapshotNodes(before, order, groups)
+  if (isFromSnapshot(order)) checkSnapshotNodes(before, order, groups)
   const restoration = { order, description, objects, isSealed }
   const copy = deps.store.fork()
   await copy.update(function* (tx) {
     yield* writeRestore(tx, deps, { ...restoration, parts: [] })
     replaceTasks(tx, deps, stack)
   }, Infinity)
-  const staged = order.fromSnapshot ? description.data : (decided?.parts ?? [])
+  const staged = isFromSnapshot(order) ? description.data : (decided?.parts ?? [])
   const placer = new DataPlacer(before, copy.view(), order, staged)
   placer.place(groups)
   const ofOthers = [...placer.nodes].flatMap(([group, node]) => checkOtherUsers(before, order, group, node.id))
@@ -62,7 +64,7 @@ export async function planRestore(
     .fork()
     .update((tx) => writeRestore(tx, deps, { ...restoration, parts }), changeBytesMax)
   const ofMoves =
-    order.recovery || order.fromSnapshot ? [] : parts.flatMap((part) => describeMoves(before, stack, part))
+    isUnattended || isFromSnapshot(order) ? [] : parts.flatMap((part) => describeMoves(before, stack, part))
   return {
     ...restoration,
     parts,

@@ -5,8 +5,9 @@ import { unknownActor, type Actor } from '#model/access/actor.js'
 import type { CatalogListing, OpenCatalog } from '#model/backups/backup-catalog.js'
 import { chooseStackBackup } from '#model/backups/backup-choice.js'
 import { leftOutReasons } from '#model/backups/left-out.js'
+import { policyOf } from '#model/backups/restore-kind.js'
 import type { RestoreControl, RestorePlan, RestoreRequest } from '#model/backups/restore-requests.js'
-import { isPreparing, nameSource, type RestorePart, type StackRestore } from '#model/backups/stack-restore.js'
+import { isPreparing, type RestorePart, type StackRestore } from '#model/backups/stack-restore.js'
 import { describeAuthor } from '#model/backups/twin-swarms.js'
 import type { ServiceId } from '#model/ids.js'
 import { ask } from '#model/questions/question.js'
@@ -57,8 +58,11 @@ export function getRestore(tx: ReadTx, stack: string): StackRestore {
   return withSnapshotProgress(tx, restore)
 }
 
+const kindOfRequest = ({ stack, original }: Omit<RestoreRequest, 'at'>): 'restore' | 'copy' =>
+  stack === original ? 'restore' : 'copy'
+
 function orderRestore(tx: WriteTx, { clock, ids }: Deps, { at, ...request }: RestoreRequest, actor: Actor): void {
-  const order = { ...request, actor, backupId: at, isDrill: false }
+  const order = { ...request, kind: kindOfRequest(request), actor, backupId: at }
   checkMayRestore(tx, order)
   if (!/^[0-9a-f]{64}$/.test(at)) throw invalid('At must be the BackupID of a plan')
   const running = findRunningRestore(tx, order.stack)
@@ -72,13 +76,13 @@ const isStuck = ({ phase, error }: StackRestore): boolean => !isPreparing(phase)
 function checkReplaceable(running: StackRestore): void {
   if (!isStuck(running) && running.phase !== 'starting')
     throw conflict(
-      `stack ${running.stack} is being restored from ${nameSource(running)} ${shortId(running.backupId)}. Wait until that has ended`,
+      `stack ${running.stack} is being restored from ${policyOf(running).source} ${shortId(running.backupId)}. Wait until that has ended`,
     )
 }
 
 async function describePlan(deps: Deps, { at, ...request }: RestoreRequest, actor: Actor): Promise<RestorePlan> {
   const { store, clock, openCatalog } = deps
-  const asked = { ...request, actor, isDrill: false }
+  const asked = { ...request, kind: kindOfRequest(request), actor }
   checkRights(store.view(), asked)
   if (!openCatalog) throw new StatusError('unsupported', 'the leader cannot read backups')
   using limit = new TimeLimit(clock, planTimeoutMs, () => unavailable('the repository does not answer'))
@@ -132,7 +136,7 @@ async function replacesSomething(
 
 function describeLeftOut({ order, description }: PlannedRestore): string[] {
   const sentences = description.leftOut.map(({ service, source, target, reason }) => {
-    const stays = source !== '' && order.stack === order.original ? ' and stays as it is' : ''
+    const stays = source !== '' && !policyOf(order).isCopy ? ' and stays as it is' : ''
     return `${source || `${target} of ${service}`} is not in the backup${stays}, because ${leftOutReasons[reason]}`
   })
   return [...new Set(sentences)]

@@ -4,7 +4,7 @@ import { TimeLimit } from '#base/clock.js'
 import { conflict, notFound, unavailable } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import type { RestorePlan, RollbackChoice } from '#model/backups/restore-requests.js'
-import { isRollback, type RestoreOrder } from '#model/backups/stack-restore.js'
+import type { RestoreOrder } from '#model/backups/stack-restore.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import type { ServiceId } from '#model/ids.js'
 import { outdatedPlan } from '#model/stacks/change-plan.js'
@@ -25,7 +25,7 @@ import { describeOtherImages, describeStayingData } from './rollback-notes.js'
 const planTimeoutMs = 60_000
 
 function orderOf(stack: string, backupId: string, actor: Actor): RestoreOrder {
-  return { stack, original: stack, backupId, actor, isDrill: false, fromSnapshot: true }
+  return { kind: 'rollback', stack, original: stack, backupId, actor }
 }
 
 /** Throws whatever would refuse the rollback. `revision` is the one to go back to, or 0 for the default. */
@@ -90,7 +90,7 @@ function summarize(
 
 function describeRunning(tx: ReadTx, stack: string): RestorePlan | undefined {
   const running = findRunningRestore(tx, stack)
-  const snapshot = running && isRollback(running) ? findSnapshotOf(tx, running) : undefined
+  const snapshot = running?.kind === 'rollback' ? findSnapshotOf(tx, running) : undefined
   if (!running || !snapshot) return undefined
   const { parts, notes, revision } = running
   return {

@@ -3,6 +3,7 @@ import { conflict, errorCodeOf, kindOf, messageOf, StatusError, unavailable } fr
 import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { BackupJobKind, JobCall, OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
+import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
 import type { SavedImage, StackDescription } from '#model/backups/stack-backup.js'
 import type { RestorePart, StackRestore } from '#model/backups/stack-restore.js'
 import { snapshotKeptForMs } from '#model/backups/stack-snapshot.js'
@@ -47,9 +48,9 @@ export class RestoreSteps {
       const { parts, notes, isSealed } = await planRestore(this.deps, this.restore, description)
       await this.update(() => ({ phase: 'staging', parts, notes, isSealed, backupTimeMs: description.timeMs }))
     }
-    if (!this.restore.fromSnapshot) await this.loadImages(description.images)
+    if (!isFromSnapshot(this.restore)) await this.loadImages(description.images)
     await this.stageAll()
-    if (!this.restore.isDrill) await checkStandaloneUsers(this.deps, this.restore.parts, this.signal)
+    if (!policyOf(this.restore).isThrowaway) await checkStandaloneUsers(this.deps, this.restore.parts, this.signal)
     const planned = await planRestore(this.deps, this.restore, description, this.restore)
     await this.deps.store.update(
       (tx) => this.replaceServices(tx, { ...planned, parts: this.restore.parts }),
@@ -110,7 +111,7 @@ export class RestoreSteps {
     }
     const order = { restoreId, targets, owner }
     const call = { signal, onProgress }
-    if (this.restore.fromSnapshot) {
+    if (isFromSnapshot(this.restore)) {
       const { keptId } = getKeptSnapshot(this.deps.store.view(), this.restore)
       await this.runJob(nodeId, 'stageKept', { ...order, keptId, consumes: this.restore.consumesSnapshot }, call)
     } else await this.runJob(nodeId, 'stage', { ...order, ...this.access, snapshotId }, call)
@@ -199,7 +200,7 @@ export class RestoreSteps {
   }
 
   private async readDescription(): Promise<StackDescription> {
-    if (this.restore.fromSnapshot) return getKeptSnapshot(this.deps.store.view(), this.restore).description
+    if (isFromSnapshot(this.restore)) return getKeptSnapshot(this.deps.store.view(), this.restore).description
     if (!this.deps.openCatalog) throw new StatusError('unsupported', 'the leader cannot read backups')
     const catalog = this.deps.openCatalog(this.place, this.signal)
     return (this.description ??= catalog.readStack(this.restore.backupId, { mayReuse: true }))

@@ -1,4 +1,5 @@
 /* The changes of a restore that follow from the store alone. */
+import { isFromSnapshot } from '#model/backups/restore-kind.js'
 import { hasRestoreEnded, isPreparing, type RestorePart, type StackRestore } from '#model/backups/stack-restore.js'
 import { NodeState } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -25,7 +26,7 @@ export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number)
     return { ...(hasRestoreEnded(phase) ? restore : fail('the stack was removed')), isMixed: false }
   if (phase === 'stopping') return hasTasks(tx, stack) ? restore : { ...restore, phase: 'swapping', changedAtMs: nowMs }
   if (phase === 'swapping') {
-    const other = restore.fromSnapshot ? 'restore a backup' : 'run the restore again'
+    const other = isFromSnapshot(restore) ? 'restore a backup' : 'run the restore again'
     const error = lost && `${lost.nodeName} is down. Bring it back, or ${other} to use the other nodes`
     return error && error !== restore.error ? { ...restore, error } : restore
   }

@@ -1,12 +1,7 @@
 import { invalid } from '#base/errors.js'
+import { policyOf } from '#model/backups/restore-kind.js'
 import type { StackDescription, StackObjects } from '#model/backups/stack-backup.js'
-import {
-  isRollback,
-  nameRestore,
-  nameSource,
-  type RestoreOrder,
-  type RestorePart,
-} from '#model/backups/stack-restore.js'
+import type { RestoreOrder, RestorePart } from '#model/backups/stack-restore.js'
 import type { ApplyResult, ChangeRequest } from '#model/stacks/change-plan.js'
 import { prepareRestore } from '../../changes/deployment.js'
 import { withNewerLogin } from '../../changes/rollback.js'
@@ -51,9 +46,11 @@ export function* writeRestore(
 ): Steps<{ revision: number; notes: string[] }> {
   const { order, description, objects, isSealed, parts } = restoration
   const { stack, actor } = order
+  const policy = policyOf(order)
+  const isRollback = order.kind === 'rollback'
   const nowMs = deps.clock.nowMs()
   checkMayRestore(tx, order)
-  if (isSealed && !order.isDrill) sealCopy(tx, restoration)
+  if (isSealed && !policy.isThrowaway) sealCopy(tx, restoration)
   const ofExternal = createExternals(tx, deps, restoration)
   const hosts = tx.list('node').filter(keepsItsFiles)
   const adapted = objects.services.map((spec) => {
@@ -63,12 +60,12 @@ export function* writeRestore(
     return adaptHostConstraints(withNewerLogin(spec, tx.byName('service', spec.name)?.spec), hosts, host)
   })
   const services = adapted.map(({ spec }) => spec)
-  const rollbackTo = isRollback(order) ? revisionOfSnapshot(getKeptSnapshot(tx, order)) : undefined
-  const unfinished = isRollback(order) ? listUnfinishedRuns(objects) : []
+  const rollbackTo = isRollback ? revisionOfSnapshot(getKeptSnapshot(tx, order)) : undefined
+  const unfinished = isRollback ? listUnfinishedRuns(objects) : []
   const completed = [...objects.completed, ...unfinished]
   const request = toChangeRequest(tx, stack, { ...objects, services, completed }, parts)
   if (order.fork) request.lifetime = order.fork.lifetime
-  if (!order.fromSnapshot) takeOverVolumes(tx, deps, stack, parts, description.timeMs)
+  if (policy.source === 'backup') takeOverVolumes(tx, deps, stack, parts, description.timeMs)
   // `checkMayRestore` has decided about both. The deployment would take the replaced services for lost ones.
   const { hold, isProtected } = tx.get('stackGrants', stack) ?? {}
   updateStackRow(tx, stack, { hold: undefined, isProtected: undefined })
@@ -80,19 +77,17 @@ export function* writeRestore(
     markAsRollback(tx, stack, rollbackTo)
     startReplacedSnapshot(tx, deps, order, description, result.revision)
   }
-  const ofMigrations = isRollback(order) ? skipMigrations(tx, stack, unfinished) : []
-  const target =
-    rollbackTo === undefined ? `${nameSource(order)} ${order.backupId.slice(0, 8)}` : `revision ${rollbackTo}`
-  // A recovered swarm follows nothing until it is resumed, and should then catch up.
-  if (!order.isDrill && !order.recovery) holdAfterRollback(tx, stack, `to ${target}`, actor, nowMs)
+  const ofMigrations = isRollback ? skipMigrations(tx, stack, unfinished) : []
+  const target = rollbackTo === undefined ? `${policy.source} ${order.backupId.slice(0, 8)}` : `revision ${rollbackTo}`
+  if (policy.holdsStack) holdAfterRollback(tx, stack, `to ${target}`, actor, nowMs)
   const isHeld = !hold && tx.get('stackGrants', stack)?.hold !== undefined
   recordDirectories(tx, stack, parts)
   const notes = [
     ...adapted.flatMap(({ changes }) => changes),
     ...ofExternal,
-    ...describeChanges(tx, result, nameSource(order)),
+    ...describeChanges(tx, result, policy.source),
     ...ofMigrations,
-    ...(isHeld ? [`stack ${stack} is held afterwards, so that following does not undo the ${nameRestore(order)}`] : []),
+    ...(isHeld ? [`stack ${stack} is held afterwards, so that following does not undo the ${policy.name}`] : []),
   ]
   return { revision: result.revision, notes }
 }
@@ -125,7 +120,7 @@ function sealCopy(tx: WriteTx, { order: { stack, original, fork }, description }
 
 /** Creates what the stack uses without defining it, if the swarm lacks it. Others may depend on one that exists. */
 function createExternals(tx: WriteTx, { ids }: ChangeDeps, { objects, order }: Restoration): string[] {
-  const [{ actor }, source] = [order, nameSource(order)]
+  const [{ actor }, source] = [order, policyOf(order).source]
   const notes: string[] = []
   const isExternal = ({ name }: { name: string }): boolean => objects.external.includes(name)
   for (const table of ['secret', 'config'] as const)

@@ -1,11 +1,6 @@
 /* What a restore keeps others from doing. */
-import {
-  describeRepair,
-  hasRestoreEnded,
-  isPreparing,
-  nameRestore,
-  type RestorePart,
-} from '#model/backups/stack-restore.js'
+import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
+import { hasRestoreEnded, isPreparing, type RestorePart } from '#model/backups/stack-restore.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 import type { ReadTx } from '../../store/store.js'
@@ -50,8 +45,8 @@ export function explainRestore(tx: ReadTx, stack: string, isUpkeep: boolean): st
   const restore = tx.get('stackRestore', stack)
   if (!restore || !(restore.isMixed || (isPreparing(restore.phase) && !isUpkeep))) return undefined
   if (hasRestoreEnded(restore.phase))
-    return `the ${nameRestore(restore)} of stack ${stack} has broken off, so its nodes may have data of different moments. ${describeRepair(restore)}`
-  if (restore.fromSnapshot)
-    return `stack ${stack} is getting the data of a snapshot. Wait until that ${nameRestore(restore)} has ended`
+    return `the ${policyOf(restore).name} of stack ${stack} has broken off, so its nodes may have data of different moments. ${policyOf(restore).repair}`
+  if (isFromSnapshot(restore))
+    return `stack ${stack} is getting the data of a snapshot. Wait until that ${policyOf(restore).name} has ended`
   return `stack ${stack} is being restored from a backup. Wait for that, or run the restore's command again to see how far it is`
 }

@@ -1,8 +1,8 @@
 import { conflict } from '#base/errors.js'
+import { policyOf } from '#model/backups/restore-kind.js'
 import {
   hasRestoreEnded,
   isPreparing,
-  isRollback,
   type RestoreOrder,
   type RestoreOutcome,
   type StackRestore,
@@ -43,7 +43,7 @@ export function startRestore(tx: WriteTx, order: RestoreOrder, restoreId: string
     parts: [],
     isMixed: old?.isMixed ?? false,
     isSealed: false,
-    ...(order.fromSnapshot && !isRollback(order) && { consumesSnapshot: true }),
+    ...(policyOf(order).consumesSnapshot && { consumesSnapshot: true }),
     notes: [],
     kept: old?.isMixed ? old.kept : [],
     leftovers: old?.leftovers ?? [],
@@ -63,7 +63,7 @@ export function replaceRestore(tx: WriteTx, order: RestoreOrder, restoreId: stri
 export function cancelRestore(tx: WriteTx, stack: string, nowMs: number): boolean {
   const restore = findRunningRestore(tx, stack)
   if (!restore) return true
-  if (!isPreparing(restore.phase) && !restore.isDrill) return false
+  if (!isPreparing(restore.phase) && !policyOf(restore).isThrowaway) return false
   tx.update('stackRestore', withOutcome(restore, 'cancelled', '', nowMs))
   return true
 }

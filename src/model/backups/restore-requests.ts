@@ -1,5 +1,6 @@
 import type { Actor } from '../access/actor.js'
 import type { BackupPlace } from './backup-place.js'
+import { isFromSnapshot } from './restore-kind.js'
 import { describeHalfRestored, type RestorePart, type RestorePhase, type StackRestore } from './stack-restore.js'
 
 export interface RestoreRequest {
@@ -118,7 +119,7 @@ export function encodeRestore(restore: StackRestore): StackRestoreJson {
   return {
     ID: restore.restoreId,
     BackupID: restore.backupId,
-    ...(restore.fromSnapshot && { FromSnapshot: true, ConsumesSnapshot: restore.consumesSnapshot === true }),
+    ...(isFromSnapshot(restore) && { FromSnapshot: true, ConsumesSnapshot: restore.consumesSnapshot === true }),
     ...(restore.backupTimeMs > 0 && { Time: new Date(restore.backupTimeMs).toISOString() }),
     Phase: restore.phase,
     Error: restore.error,

@@ -1,6 +1,7 @@
 import type { Actor } from '../access/actor.js'
 import type { Meta } from '../object.js'
 import type { BackupPlace } from './backup-place.js'
+import { policyOf, type RestoreKind } from './restore-kind.js'
 import type { Lifetime } from '../stacks/stack-lifetime.js'
 import type { SealOpenings } from '../stacks/stack-seal.js'
 
@@ -12,24 +13,20 @@ export type RestorePhase = 'planning' | 'staging' | 'stopping' | 'swapping' | 's
 export type RestoreOutcome = 'done' | 'failed' | 'no-room' | 'cancelled'
 
 export interface RestoreOrder {
+  kind: RestoreKind
   /** The stack that gets the backup. */
   stack: string
-  /** The stack of which the backup was made. If it is another one, the result is a copy. */
+  /** The stack of which the backup was made. */
   original: string
+  /** The id of a backup or of a `StackSnapshot`, as the kind says. */
   backupId: string
-  /** Set if `backupId` is the id of a `StackSnapshot`. */
-  fromSnapshot?: boolean
   actor: Actor
-  isDrill: boolean
-  /** Set if the copy is a fork. Its variables may hold passwords. */
+  /** The settings of a fork, until its restore has ended. Its variables may hold passwords. */
   fork?: { openings: SealOpenings; lifetime: Lifetime }
   /** Set for a backup of another swarm, until its data is on the nodes. */
   place?: BackupPlace
-  /** Set if the swarm is being recovered. The stack is then restored even if it is held or protected. */
-  recovery?: {
-    /** The names of the sources that a node has already, and that are therefore not replaced. */
-    keptSources: string[]
-  }
+  /** In a recovery, the names of the sources that a node has already, and that are therefore not replaced. */
+  keptSources?: string[]
 }
 
 /** The newest restore of a stack. Its id is the stack's name. */
@@ -91,26 +88,6 @@ export interface KeptData {
   keptAs: string
 }
 
-type Origin = Pick<RestoreOrder, 'stack' | 'original' | 'fromSnapshot'>
-
-/** Whether a stack gets one of its own snapshots back. */
-export const isRollback = ({ stack, original, fromSnapshot }: Origin): boolean =>
-  fromSnapshot === true && stack === original
-
-/** The word by which users know this restore. */
-export function nameRestore(order: Origin): 'restore' | 'rollback' | 'fork' {
-  if (!order.fromSnapshot) return 'restore'
-  return isRollback(order) ? 'rollback' : 'fork'
-}
-
-export const nameSource = ({ fromSnapshot }: Origin): string => (fromSnapshot ? 'snapshot' : 'backup')
-
-/** The way out of a restore that has broken off during its swap. */
-export function describeRepair(restore: StackRestore): string {
-  if (!restore.fromSnapshot) return 'Restore it again'
-  return isRollback(restore) ? 'Undo the rollback or restore a backup' : 'Remove it and fork again'
-}
-
 export function hasRestoreEnded(phase: RestorePhase): phase is RestoreOutcome {
   return phase === 'done' || phase === 'failed' || phase === 'no-room' || phase === 'cancelled'
 }
@@ -134,5 +111,5 @@ export function describeHalfRestored(restore: StackRestore): string | undefined 
     ...kept.map(({ name, nodeName }) => `${name} on ${nodeName}`),
   ])
   if (replaced.size === 0) return undefined
-  return `stack ${stack} has data of two moments, because its ${nameRestore(restore)} has only replaced ${[...replaced].join(', ')}. ${describeRepair(restore)} before you use that data`
+  return `stack ${stack} has data of two moments, because its ${policyOf(restore).name} has only replaced ${[...replaced].join(', ')}. ${policyOf(restore).repair} before you use that data`
 }

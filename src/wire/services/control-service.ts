@@ -36,7 +36,6 @@ import type { Issuer, IssuerSpec, RefusedSignIn, RuleSpec, SignedIn, VerifiedSig
 import type { InvitationRequest, KeyRef, NewUser, Redemption, User, UserChange, UserKey } from '#model/access/user.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import type { RestorePlan, RestoreRequest } from '#model/backups/restore-requests.js'
-import type { StackRestore } from '#model/backups/stack-restore.js'
 import { codec, type Codec } from '../encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'
 import type { LogBatch, SubscribeLogsRequest } from './logbroker-service.js'
@@ -51,6 +50,7 @@ import {
   volumeCodec,
   volumeMoveCodec,
 } from '../encoding/object-codecs.js'
+import { restoreCodec } from '../encoding/restore-codec.js'
 import { emptyCodec, serverStream, service, unary, type CallerRole, type Handlers } from '../service-table.js'
 import type { BackupDrill } from '#model/backups/backup-drill.js'
 import type { ForkPlan, ForkRequest } from '#model/stacks/stack-fork.js'
@@ -194,15 +194,11 @@ export const controlService = service('Control', {
     managers,
     readOnly,
   ),
-  restoreStack: unary(
-    codec<RestoreRequest>(skep.v1.RestoreRequest),
-    codec<StackRestore>(skep.v1.StackRestore),
-    managers,
-  ),
-  getRestore: unary(refCodec, codec<StackRestore>(skep.v1.StackRestore), managers, readOnly),
+  restoreStack: unary(codec<RestoreRequest>(skep.v1.RestoreRequest), restoreCodec, managers),
+  getRestore: unary(refCodec, restoreCodec, managers, readOnly),
   cancelRestore: unary(refCodec, emptyCodec, managers),
   planFork: unary(codec<ForkRequest>(skep.v1.ForkRequest), codec<ForkPlan>(skep.v1.ForkPlan), managers, readOnly),
-  forkStack: unary(codec<ForkRequest>(skep.v1.ForkRequest), codec<StackRestore>(skep.v1.StackRestore), managers),
+  forkStack: unary(codec<ForkRequest>(skep.v1.ForkRequest), restoreCodec, managers),
   changeGrants: unary(codec<GrantChange>(skep.v1.GrantChange), emptyCodec, managers),
 
   volumeWarnings: unary(

@@ -26,7 +26,11 @@ describe('the wire codec of changes', () => {
 
   it('writes the object of each table into the field of its name', () => {
     for (const table of tableNames) {
-      const action = { table, action: 'create', object: { id: 'x', meta } } as StoreAction
+      const action = {
+        table,
+        action: 'create',
+        object: { id: 'x', meta, ...(table === 'stackRestore' && { kind: 'copy' }) },
+      } as StoreAction
       const [written] = storeChangeCodec.decode(wireChangeCodec.encode({ actions: [action] })).actions
       assert.equal(written?.[table]?.id, 'x', table)
     }

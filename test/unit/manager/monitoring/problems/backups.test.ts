@@ -205,7 +205,7 @@ describe('the state of backups', () => {
     })
 
     it('is a problem if a restore has a lasting obstacle or keeps its stack stopped, but not if it downloads', async () => {
-      const order = { stack: 'shop', original: 'shop', backupId: 'b', actor: unknownActor, isDrill: false }
+      const order = { kind: 'restore', stack: 'shop', original: 'shop', backupId: 'b', actor: unknownActor } as const
       await manager.store.update((tx) => startRestore(tx, order, 'r', manager.clock.nowMs()))
       const isStuck = async (minutes: number, change: Partial<StackRestore>): Promise<boolean> => {
         await manager.store.update((tx) =>
