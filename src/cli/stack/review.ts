@@ -39,56 +39,89 @@ export function showsPlan({ stdin, stdout }: Context, { plan, ifPlan, yes, decid
   return !yes && ifPlan === undefined && Boolean(stdout.isTTY && stdin.isTTY)
 }
 
+/** What a plan is about. */
+export interface PlanScope {
+  /** The beginning of the names that the plan shortens. */
+  prefix: string
+  /** The project whose place the stack takes. */
+  replaced?: ReplacedProject | undefined
+}
+
 /**
- * Has the managers check the changes, before any is made. On a terminal it shows the plan, and asks if something would be
- * removed or tasks with volumes replaced. Returns the exit code if the command ends here, and else the plan if the daemon
- * makes one. Throws `invalid` with all reasons why the managers would refuse something, and `conflict` if the plan is not
- * the one that the user has seen.
+ * Has the managers check the changes, before any is made. Returns the exit code if the command ends here, and else the plan
+ * if the daemon makes one. Throws as `approvePlan` does.
  */
 export async function reviewChanges(
   context: Context,
   changes: Changes,
   options: ReviewOptions,
   prefix = '',
-  amend = (plan: ChangePlanJson): ChangePlanJson => plan,
 ): Promise<number | ChangePlanJson | undefined> {
-  const { api, stdout } = context
-  const { plan: onlyPlan, ifPlan } = options
-  let plan: ChangePlanJson
+  if (options.plan) return printPlan(context, await context.api.plans.make(changes), options, { prefix })
+  const plan = await makePlanIfSupported(context, changes, options)
+  return !plan || (await approvePlan(context, plan, options, { prefix })) ? plan : 1
+}
+
+/** An older daemon deploys without a plan, as it always did, unless the user names one. */
+export async function makePlanIfSupported(
+  { api }: Context,
+  changes: Changes,
+  { ifPlan }: ReviewOptions,
+): Promise<ChangePlanJson | undefined> {
   try {
-    plan = amend(await api.plans.make(changes))
+    return await api.plans.make(changes)
   } catch (thrown) {
-    // An older daemon deploys without a plan, as it always did.
-    if (kindOf(thrown) === 'unsupported' && !onlyPlan && ifPlan === undefined) return undefined
+    if (kindOf(thrown) === 'unsupported' && ifPlan === undefined) return undefined
     throw thrown
   }
-  if (onlyPlan) {
-    const { notes = [], concerns = [] } = options.brief?.examine(plan) ?? {}
-    stdout.write(planText({ ...plan, Notes: [...(plan.Notes ?? []), ...notes, ...concerns] }, prefix))
-    return plan.Errors.length > 0 ? 1 : plan.Changes.length > 0 ? 2 : 0
-  }
+}
+
+/** Returns the exit code of `--plan`. */
+export function printPlan(
+  { stdout }: Context,
+  plan: ChangePlanJson,
+  { brief }: ReviewOptions,
+  { prefix, replaced }: PlanScope,
+): number {
+  const { notes = [], concerns = [] } = brief?.examine(plan, replaced) ?? {}
+  stdout.write(planText({ ...plan, Notes: [...(plan.Notes ?? []), ...notes, ...concerns] }, prefix))
+  return plan.Errors.length > 0 ? 1 : plan.Changes.length > 0 ? 2 : 0
+}
+
+/**
+ * Returns whether to go on. On a terminal it shows the plan, and asks if something would be removed or tasks with volumes
+ * replaced. Throws `invalid` with all reasons why the managers would refuse something, and `conflict` if the plan is not
+ * the one that the user has seen.
+ */
+export async function approvePlan(
+  context: Context,
+  plan: ChangePlanJson,
+  options: ReviewOptions,
+  scope: PlanScope,
+): Promise<boolean> {
+  const { ifPlan } = options
   if (plan.Errors.length > 0) throw refusedChanges(plan.Errors)
   if (ifPlan !== undefined && ifPlan !== plan.Id) throw outdatedPlan(ifPlan, plan.Id)
-  if (options.decide) return options.decide(plan) ? plan : 1
-  if (options.brief) return (await reviewBriefly(context, plan, prefix, options.brief, options)) ? plan : 1
+  if (options.decide) return options.decide(plan)
+  if (options.brief) return reviewBriefly(context, plan, scope, options.brief, options)
   const emptied = ifPlan === undefined ? plan.Changes.filter(({ EmptiesDatabase }) => EmptiesDatabase) : []
   if (emptied.length > 0 && !showsPlan(context, options))
     throw refuseEmptyDatabase(emptied.flatMap(({ Warnings }) => Warnings).join('\n'))
-  if (!showsPlan(context, options) || plan.Changes.length === 0) return plan
-  stdout.write(planText(plan, prefix))
+  if (!showsPlan(context, options) || plan.Changes.length === 0) return true
+  context.stdout.write(planText(plan, scope.prefix))
   const question = plan.RollbackTo === undefined ? 'Deploy this?' : 'Roll back?'
-  return !needsConsent(plan) || (await askYesNo(context, question)) ? plan : 1
+  return !needsConsent(plan) || askYesNo(context, question)
 }
 
 /** Returns whether to go on. */
 async function reviewBriefly(
   context: Context,
   plan: ChangePlanJson,
-  prefix: string,
+  { prefix, replaced }: PlanScope,
   brief: BriefReview,
   { yes, ifPlan }: ReviewOptions,
 ): Promise<boolean> {
-  const { notes, concerns } = brief.examine(plan)
+  const { notes, concerns } = brief.examine(plan, replaced)
   // Nobody is surprised by the network of a new stack.
   const changes = plan.Changes.filter(({ Kind, Action }) => Kind !== 'network' || Action !== 'create')
   const lines = [

@@ -1,0 +1,102 @@
+/** The steps of a deployment that concern its plan. None changes the stack. */
+import type { Changes } from '#client/plans.js'
+import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import type { ChangePlanJson } from '#model/stacks/change-plan.js'
+import { escapeInLines } from '../../terminal-text.js'
+import { scopedName } from '../names.js'
+import type { PreparedStack } from '../prepare.js'
+import { approvePlan, makePlanIfSupported, printPlan, showsPlan, type PlanScope } from '../review.js'
+import { withKeptTagsNote } from '../settle-images.js'
+import { needsApproval, type Deployment } from './deployment.js'
+
+/** The plan is absent if none was needed, or if the daemon makes none. */
+export interface Review {
+  isApproved: boolean
+  plan: ChangePlanJson | undefined
+}
+
+/** A daemon of 0.4.0 has one tag for the builds of all plans, so those that `--if-plan` finds may be another plan's. */
+export async function hasBuildsOfOtherPlan(deployment: Deployment): Promise<boolean> {
+  const { context, options, builds } = deployment
+  if (builds.sharedNames.length === 0 || options.build) return false
+  return (await context.api.plans.make(changesToPlan(deployment))).Id !== options.ifPlan
+}
+
+/** All of `--plan`. Returns the exit code. */
+export async function showPlan(deployment: Deployment): Promise<number> {
+  const { context, options, builds } = deployment
+  const plan = amendPlan(deployment, await context.api.plans.make(changesToPlan(deployment)))
+  const code = printPlan(context, plan, options, scopeOf(deployment))
+  if (plan.Changes.length > 0 && plan.Errors.length === 0) {
+    await rehearseIfAsked(deployment, plan)
+    await builds.keepForPlan(plan.Id)
+  }
+  return code
+}
+
+export async function reviewIfNeeded(deployment: Deployment): Promise<Review> {
+  const { context, options, builds, takeover, prepared } = deployment
+  const isNeeded =
+    showsPlan(context, options) ||
+    (needsApproval(deployment) && builds.awaitApproval) ||
+    takeover !== undefined ||
+    prepared.paths.needsPlan ||
+    (options.hasDefaults && mayLeaveData(prepared))
+  return isNeeded ? review(deployment) : { isApproved: true, plan: undefined }
+}
+
+/** Throws as `approvePlan` does. */
+export async function review(deployment: Deployment): Promise<Review> {
+  const { context, options } = deployment
+  const made = await makePlanIfSupported(context, changesToPlan(deployment), options)
+  const plan = made && amendPlan(deployment, made)
+  return { isApproved: !plan || (await approvePlan(context, plan, options, scopeOf(deployment))), plan }
+}
+
+/** A plan that was shown has these notes already. */
+export function printUnseenNotes({ context, options, prepared }: Deployment): void {
+  if (showsPlan(context, options)) return
+  for (const note of [...prepared.paths.listNotes(), ...prepared.notes])
+    context.stderr.write(escapeInLines(`note: ${note}\n`))
+}
+
+/** Returns whether to go on. */
+export async function rehearseIfAsked(
+  { options, changes, takeover }: Deployment,
+  plan: ChangePlanJson | undefined,
+): Promise<boolean> {
+  if (!options.rehearse || !plan?.Changes.length) return true
+  return options.rehearse({ changes, isTakeover: takeover !== undefined })
+}
+
+function changesToPlan({ options, builds: { sharedNames }, prepared, takeover, changes }: Deployment): Changes {
+  return {
+    ...(takeover?.toPlan(changes) ?? changes),
+    ...prepared.paths.toPlan(),
+    // Older managers plan the removal of a service only if it is named.
+    RemovedServices: options.prune ? prepared.leftOut : [],
+    ...(sharedNames.length > 0 && { PlannedImages: sharedNames }),
+  }
+}
+
+/** Adds to the managers' plan what only the command knows. */
+function amendPlan({ file, options, prepared, takeover }: Deployment, made: ChangePlanJson): ChangePlanJson {
+  const plan = prepared.paths.amend(takeover?.amend(made) ?? made, options)
+  // In a project that builds, the images of registries are other people's.
+  const pulled = Object.values(file.services).some(({ build }) => build) ? [] : prepared.targets
+  return withKeptTagsNote({ ...plan, Notes: [...(plan.Notes ?? []), ...prepared.notes] }, pulled)
+}
+
+function scopeOf({ stack, prepared }: Deployment): PlanScope {
+  return { prefix: scopedName(stack, ''), replaced: prepared.project }
+}
+
+/** Only the plan tells whether a database would start empty. A script that keeps all mounts is spared that request. */
+function mayLeaveData({ targets, leftOut }: PreparedStack): boolean {
+  const listMounts = (spec: ServiceSpec | undefined): string[] =>
+    (spec?.TaskTemplate?.ContainerSpec?.Mounts ?? []).map(({ Source, Target }) => `${Source}:${Target}`)
+  return (
+    leftOut.length > 0 ||
+    targets.some(({ spec, present }) => listMounts(present?.Spec).some((mount) => !listMounts(spec).includes(mount)))
+  )
+}
