@@ -66,7 +66,10 @@ export function withHiddenNames(control: Control, store: Store): Control {
     planRestore: (request, actor) =>
       answer(actor, control.planRestore(request, actor), (plan, hide) => ({ ...plan, notes: plan.notes.map(hide) })),
     getRestore: (stack, actor) =>
-      answer(actor, control.getRestore(stack), (restore, hide) => ({ ...restore, error: hide(restore.error) })),
+      answer(actor, control.getRestore(stack), ({ failure: _, ...restore }, hide) => ({
+        ...restore,
+        error: hide(restore.error),
+      })),
     plan: (changes, actor) =>
       answer(actor, control.plan(changes, actor), (plan, hide) => {
         const shown = plan.changes

@@ -2,6 +2,8 @@ import { asSentence } from '#base/sentence.js'
 import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
 import { hasRestoreEnded, isSwitching } from '#model/backups/stack-restore.js'
 import { isDeadHost } from '#model/hosts/outages.js'
+import { failureOfRestore } from '#model/monitoring/failure-of.js'
+import { describeRemedy, describeRestoreFailure } from '#model/monitoring/failure-text.js'
 import { stackSubject, type Fault } from '#model/monitoring/problem.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
 import { backupPolicyOf } from '../../stack-copies/rules/policy.js'
@@ -20,14 +22,16 @@ export function stuckRestoreFaults(tx: ReadTx, nowMs: number): Fault[] {
     if (isThrowaway || (hasRestoreEnded(phase) ? !isMixed : nowMs - changedAtMs < limitMs)) return []
     const effect = isMixed ? ', and its services are stopped' : ''
     const wait = phase === 'stopping' ? 'Its old tasks have not ended.' : 'Its nodes have not put the data in place.'
-    const remedy = isFromSnapshot(restore) ? `${repair}.` : 'Fix the cause, then restore the stack again.'
+    const failure = failureOfRestore(restore)
+    const wayOut = isFromSnapshot(restore) ? `${repair}.` : 'Fix the cause, then restore the stack again.'
+    const remedy = hasRestoreEnded(phase) ? wayOut : failure && describeRemedy(failure)
     return [
       {
         code: 'restore-stuck',
         subject: stackSubject(stack),
         level: 'problem',
-        message: `The ${name} of stack ${stack} is stuck${effect}. ${error === '' ? wait : asSentence(error)}`,
-        ...(hasRestoreEnded(phase) && { remedy }),
+        message: `The ${name} of stack ${stack} is stuck${effect}. ${failure ? describeRestoreFailure(failure) : wait}`,
+        ...(remedy && { remedy }),
         nodeId: parts.find(({ nodeId }) => isDeadHost(tx.get('node', nodeId)))?.nodeId ?? '',
       },
     ]

@@ -1,7 +1,7 @@
 /* A snapshot has its description in the store, and can be restored only on the nodes that keep its data. */
 import { conflict, StatusError, unavailable } from '#base/errors.js'
 import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
-import type { RestoreOrder, StackRestore } from '#model/backups/stack-restore.js'
+import { withFailure, type RestoreOrder, type StackRestore } from '#model/backups/stack-restore.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { NodeState } from '#model/node.js'
 import { keepsItsFiles } from '../../data/rules/directory-homes.js'
@@ -53,5 +53,6 @@ export function withSnapshotProgress(tx: ReadTx, restore: StackRestore): StackRe
   const { id: snapshotId, error, copiedBytes, description } = snapshot
   const amounts = { bytes: description.bytes, stagedBytes: Math.min(copiedBytes, description.bytes) }
   const part = { snapshotId, nodeId: '', nodeName: '', names: [], users: [], lateUsers: [], ...amounts }
-  return { ...restore, phase: 'staging', error, parts: [{ ...part, state: 'planned' }] }
+  const waiting = withFailure(restore, error === '' ? undefined : { kind: 'obstacle', detail: error })
+  return { ...waiting, phase: 'staging', parts: [{ ...part, state: 'planned' }] }
 }

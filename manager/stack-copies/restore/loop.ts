@@ -1,6 +1,12 @@
 import { errorCodeOf, kindOf, messageOf } from '#base/errors.js'
 import { isFromSnapshot } from '#model/backups/restore-kind.js'
-import { describeHalfRestored, hasRestoreEnded, isPreparing, type StackRestore } from '#model/backups/stack-restore.js'
+import {
+  describeHalfRestored,
+  hasRestoreEnded,
+  isPreparing,
+  withFailure,
+  type StackRestore,
+} from '#model/backups/stack-restore.js'
 import { NodeState } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { membersOf } from '../../stacks/rules/members.js'
@@ -128,17 +134,19 @@ class StackRestorer implements LoopHandler {
     const outcome = errorCodeOf(thrown) === 'no-room' ? 'no-room' : 'failed'
     const mayPass =
       outcome === 'failed' && ['unavailable', 'deadline'].includes(kindOf(thrown)) && failures < attemptsMax
-    const error = messageOf(thrown)
+    const detail = messageOf(thrown)
+    const kind = outcome === 'no-room' ? 'no-room' : errorCodeOf(thrown) === 'not-kept' ? 'no-snapshot' : 'error'
     await store.update((tx) => {
       const present = tx.get('stackRestore', restore.id)
       if (!present || workKeyOf(present) !== key) return
       const mayConsume = isFromSnapshot(present) && !present.consumesSnapshot && present.phase !== 'planning'
       if (outcome === 'no-room' && mayConsume) tx.update('stackRestore', { ...present, consumesSnapshot: true })
       // No further attempt brings back a snapshot that is gone, so even a swap has to end.
-      else if (isPreparing(present.phase) ? !mayPass : errorCodeOf(thrown) === 'not-kept')
-        tx.update('stackRestore', withOutcome(present, outcome, error, clock.nowMs()))
+      else if (isPreparing(present.phase) ? !mayPass : kind === 'no-snapshot')
+        tx.update('stackRestore', withOutcome(present, outcome, { kind, detail }, clock.nowMs()))
       // A node needs a moment to remove the containers of stopped tasks, which is not worth a message.
-      else if (failures > 2 && present.error !== error) tx.update('stackRestore', { ...present, error })
+      else if (failures > 2 && present.error !== detail)
+        tx.update('stackRestore', withFailure(present, { kind: 'obstacle', detail }))
     })
   }
 

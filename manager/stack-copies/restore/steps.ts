@@ -5,7 +5,7 @@ import type { BackupJobKind, JobCall, OrderOf, ResultOf } from '#model/backups/b
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
 import type { SavedImage, StackDescription } from '#model/backups/stack-backup.js'
-import type { RestorePart, StackRestore } from '#model/backups/stack-restore.js'
+import { withFailure, type RestorePart, type StackRestore } from '#model/backups/stack-restore.js'
 import { snapshotKeptForMs } from '#model/backups/stack-snapshot.js'
 import type { RepositoryAccess } from '#model/data/volume-backup.js'
 import { nodeName } from '#model/node.js'
@@ -215,7 +215,8 @@ export class RestoreSteps {
     const old = tx.get('stackRestore', id)
     if (old?.restoreId !== restoreId || old.phase !== phase) throw conflict('the restore has ended meanwhile')
     const fields = change(old)
-    const next = { ...old, ...fields, ...(fields.phase && { error: '', changedAtMs: this.deps.clock.nowMs() }) }
+    const base = fields.phase ? { ...withFailure(old, undefined), changedAtMs: this.deps.clock.nowMs() } : old
+    const next = { ...base, ...fields }
     tx.update('stackRestore', next)
     return next
   }

@@ -1,6 +1,14 @@
 /* The changes of a restore that follow from the store alone. */
 import { isFromSnapshot } from '#model/backups/restore-kind.js'
-import { hasRestoreEnded, isPreparing, type RestorePart, type StackRestore } from '#model/backups/stack-restore.js'
+import {
+  hasRestoreEnded,
+  isPreparing,
+  withFailure,
+  type RestorePart,
+  type StackRestore,
+} from '#model/backups/stack-restore.js'
+import { failureOfRevision } from '#model/monitoring/failure-of.js'
+import type { Failure } from '#model/monitoring/failure.js'
 import { NodeState } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
@@ -17,30 +25,29 @@ export const headStartMs = 45_000
 /** Returns the record's next state, or the same object if it has to wait. */
 export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number): StackRestore {
   const { id: stack, phase, parts, isMixed } = restore
-  const fail = (error: string): StackRestore => withOutcome(restore, 'failed', error, nowMs)
+  const fail = (failure: Failure): StackRestore => withOutcome(restore, 'failed', failure, nowMs)
   const lost = parts.find(({ nodeId, state }) => state !== 'swapped' && isLost(tx, nodeId))
-  if (isPreparing(phase)) return lost ? fail(`${lost.nodeName} has gone down`) : restore
+  if (isPreparing(phase))
+    return lost ? fail({ kind: 'node-lost', nodeId: lost.nodeId, nodeName: lost.nodeName }) : restore
   // A swap that makes progress ends first, so that a removed stack leaves data of one moment.
   const isSwapping = phase === 'swapping' && restore.error === ''
   if ((isMixed || phase === 'starting') && !isSwapping && membersOf(tx, stack, 'service').length === 0)
-    return { ...(hasRestoreEnded(phase) ? restore : fail('the stack was removed')), isMixed: false }
+    return { ...(hasRestoreEnded(phase) ? restore : fail({ kind: 'stack-removed' })), isMixed: false }
   if (phase === 'stopping') return hasTasks(tx, stack) ? restore : { ...restore, phase: 'swapping', changedAtMs: nowMs }
   if (phase === 'swapping') {
+    if (!lost) return restore
     const other = isFromSnapshot(restore) ? 'restore a backup' : 'run the restore again'
-    const error = lost && `${lost.nodeName} is down. Bring it back, or ${other} to use the other nodes`
-    return error && error !== restore.error ? { ...restore, error } : restore
+    const remedy = `Bring it back, or ${other} to use the other nodes`
+    const next = withFailure(restore, { kind: 'node-awaited', nodeId: lost.nodeId, nodeName: lost.nodeName, remedy })
+    return next.error === restore.error ? restore : next
   }
   const released = parts.map((part) => releaseLateUsers(tx, stack, part, nowMs))
   if (released.some((part, at) => part !== parts[at])) return { ...restore, parts: released }
   if (phase !== 'starting') return restore
   const revision = tx.get('stack', stack)?.revisions.find(({ number }) => number === restore.revision)
   if (revision?.outcome === 'running') return restore
-  if (revision?.outcome === 'completed') return withOutcome(restore, 'done', '', nowMs)
-  return fail(
-    !revision || revision.outcome === 'superseded'
-      ? 'the stack was changed before it was known to run'
-      : revision.message,
-  )
+  if (revision?.outcome === 'completed') return withOutcome(restore, 'done', undefined, nowMs)
+  return fail((revision && failureOfRevision(revision)) ?? { kind: 'stack-changed' })
 }
 
 function isLost(tx: ReadTx, nodeId: string): boolean {

@@ -3,10 +3,12 @@ import { policyOf } from '#model/backups/restore-kind.js'
 import {
   hasRestoreEnded,
   isPreparing,
+  withFailure,
   type RestoreOrder,
   type RestoreOutcome,
   type StackRestore,
 } from '#model/backups/stack-restore.js'
+import type { Failure } from '#model/monitoring/failure.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
 export function findRunningRestore(tx: ReadTx, stack: string | undefined): StackRestore | undefined {
@@ -55,7 +57,7 @@ export function startRestore(tx: WriteTx, order: RestoreOrder, restoreId: string
 /** Records a restore in place of one that may be under way. */
 export function replaceRestore(tx: WriteTx, order: RestoreOrder, restoreId: string, nowMs: number): void {
   const running = findRunningRestore(tx, order.stack)
-  if (running) tx.update('stackRestore', withOutcome(running, 'cancelled', '', nowMs))
+  if (running) tx.update('stackRestore', withOutcome(running, 'cancelled', undefined, nowMs))
   startRestore(tx, order, restoreId, nowMs)
 }
 
@@ -64,14 +66,19 @@ export function cancelRestore(tx: WriteTx, stack: string, nowMs: number): boolea
   const restore = findRunningRestore(tx, stack)
   if (!restore) return true
   if (!isPreparing(restore.phase) && !policyOf(restore).isThrowaway) return false
-  tx.update('stackRestore', withOutcome(restore, 'cancelled', '', nowMs))
+  tx.update('stackRestore', withOutcome(restore, 'cancelled', undefined, nowMs))
   return true
 }
 
 /** The record of a restore that has ended. It no longer has the credentials of another swarm's repository, or a fork's variables. */
-export function withOutcome(restore: StackRestore, phase: RestoreOutcome, error: string, nowMs: number): StackRestore {
+export function withOutcome(
+  restore: StackRestore,
+  phase: RestoreOutcome,
+  failure: Failure | undefined,
+  nowMs: number,
+): StackRestore {
   const { place: _, fork: _variables, ...rest } = restore
   const nodeIds = [...new Set(restore.parts.map(({ nodeId }) => nodeId))]
   const leftovers = [...restore.leftovers, ...nodeIds.map((nodeId) => ({ nodeId, restoreId: restore.restoreId }))]
-  return { ...rest, phase, error, changedAtMs: nowMs, leftovers }
+  return withFailure({ ...rest, phase, changedAtMs: nowMs, leftovers }, failure)
 }

@@ -1,4 +1,6 @@
 import type { Actor } from '../access/actor.js'
+import type { Failure } from '../monitoring/failure.js'
+import { restoreMessage } from '../monitoring/failure-message.js'
 import type { Meta } from '../object.js'
 import type { BackupPlace } from './backup-place.js'
 import { policyOf, type RestoreKind } from './restore-kind.js'
@@ -36,8 +38,9 @@ export interface StackRestore extends RestoreOrder {
   /** The name under which nodes keep the staged data. */
   restoreId: string
   phase: RestorePhase
-  /** Why it has failed, or what it waits for. */
+  /** Why it has failed, or what it waits for. `withFailure` writes both fields, and `failureOfRestore` reads them. */
   error: string
+  failure?: Failure
   backupTimeMs: number
   startedAtMs: number
   /** When the present phase has begun. */
@@ -86,6 +89,11 @@ export interface KeptData {
   nodeName: string
   name: string
   keptAs: string
+}
+
+/** The record with this failure, or without any. */
+export function withFailure({ failure: _, ...restore }: StackRestore, failure: Failure | undefined): StackRestore {
+  return failure ? { ...restore, error: restoreMessage(failure), failure } : { ...restore, error: '' }
 }
 
 export function hasRestoreEnded(phase: RestorePhase): phase is RestoreOutcome {

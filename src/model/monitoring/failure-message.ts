@@ -97,6 +97,17 @@ export function failureMessage(failure: Failure): string {
       return `it waits for ${name}, whose update has failed`
     case 'cluster-failed':
       return `that of ${name} has failed`
+    case 'node-lost':
+      return `${failure.nodeName} has gone down`
+    case 'node-awaited':
+      return joinSentences(`${failure.nodeName} is down`, failure.remedy)
+    case 'no-room':
+    case 'no-snapshot':
+      return detail
+    case 'stack-removed':
+      return 'the stack was removed'
+    case 'stack-changed':
+      return 'the stack was changed before it was known to run'
     case 'update-paused':
     case 'rollback-paused':
     case 'rolled-back':
@@ -111,6 +122,14 @@ export const rollbackCompletedMessage = (failure: Failure | undefined): string =
 /** `worker: task: non-zero exit (3)`. A history outlives tasks, so it has their errors in place of their ids. */
 export function revisionMessage(failure: Failure): string {
   return failure.service === undefined ? withoutTaskId(failure) : `${failure.service}: ${withoutTaskId(failure)}`
+}
+
+/** The error of a restore. */
+export function restoreMessage(failure: Failure): string {
+  const isOwnWait = failure.kind === 'migration-running' && failure.service === undefined
+  return isOwnWait
+    ? joinSentences(`the migration ${failure.name} still runs`, failure.remedy)
+    : revisionMessage(failure)
 }
 
 function withoutTaskId(failure: Failure): string {

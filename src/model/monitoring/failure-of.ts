@@ -1,4 +1,5 @@
 /* These functions return the failure that a record has stored. An older release stored only a text, which they parse. */
+import { hasRestoreEnded, type StackRestore } from '../backups/stack-restore.js'
 import type { JobRun } from '../jobs/job-runs.js'
 import { FailureAction, UpdateState, type Service, type StartOrder } from '../service.js'
 import type { Decision } from '../services/decision.js'
@@ -79,6 +80,18 @@ export function failureOfRollout({ outcome, message, failure }: Omit<RolloutReco
 export function failureOfRevision(revision: Pick<Revision, 'outcome' | 'message' | 'failure'>): Failure | undefined {
   if (!hasFailed(revision.outcome)) return undefined
   return stored.ifKnown(revision.failure) ?? stored.parseRevisionMessage(revision.message)
+}
+
+/** Returns why the restore has failed, or what it waits for. */
+export function failureOfRestore(
+  restore: Pick<StackRestore, 'phase' | 'error' | 'failure' | 'revision' | 'isMixed'>,
+): Failure | undefined {
+  const { phase, error, revision, isMixed } = restore
+  if (error === '') return undefined
+  const known = stored.ifKnown(restore.failure) ?? stored.parseRestoreError(error)
+  if (known) return known
+  if (phase === 'failed' && revision > 0 && !isMixed) return stored.parseRevisionMessage(error)
+  return { kind: phase === 'no-room' ? 'no-room' : hasRestoreEnded(phase) ? 'error' : 'obstacle', detail: error }
 }
 
 export function failureOfDecision({ kind, reason, failure }: Omit<Decision, 'timeMs'>): Failure | undefined {

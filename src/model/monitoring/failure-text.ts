@@ -86,6 +86,15 @@ export function describeFailure(failure: Failure, who: string, task?: string): s
       return `${who} waits for ${name}, whose update has failed.`
     case 'cluster-failed':
       return `The update of ${name}, which is in the same cluster, has failed.`
+    case 'node-awaited':
+      return `${failure.nodeName} is down.`
+    case 'node-lost':
+      return `${failureMessage(failure)}.`
+    case 'no-room':
+    case 'no-snapshot':
+    case 'stack-removed':
+    case 'stack-changed':
+      return asSentence(failureMessage(failure))
     case 'update-paused':
     case 'rollback-paused':
     case 'rolled-back': {
@@ -114,6 +123,12 @@ export const isUpdateFailure = ({ kind }: Failure): boolean =>
 /** Returns a sentence such as `worker exited with code 3.` */
 export function describeRevisionFailure(failure: Failure): string {
   return failure.service === undefined ? asSentence(failure.detail ?? '') : describeFailure(failure, failure.service)
+}
+
+/** Says why a restore has failed, or what it waits for. */
+export function describeRestoreFailure(failure: Failure): string {
+  const isPlain = failure.service === undefined && (failure.kind === 'error' || failure.kind === 'obstacle')
+  return isPlain ? asSentence(failure.detail ?? '') : describeFailure(failure, failure.service ?? 'It')
 }
 
 /** Says what will happen to the tasks of a version that has failed. It is empty if `describeFailure` says that already. */

@@ -83,6 +83,18 @@ export const failureKinds = [
   /** The update of `name`, another service of its cluster, has failed. */
   'cluster-failed',
 
+  // Why the restore of a stack has failed or waits. It also uses `error`, `obstacle`, `migration-running`, and the failure of its revision.
+  /** `nodeName` went down while the stack was still untouched. */
+  'node-lost',
+  /** The swap waits for `nodeName`. */
+  'node-awaited',
+  /** `detail` says for what. */
+  'no-room',
+  /** `detail` says what has become of the snapshot. */
+  'no-snapshot',
+  'stack-removed',
+  'stack-changed',
+
   // What the leader has done about `cause`.
   /** With `refusal`, it was to be rolled back. */
   'update-paused',

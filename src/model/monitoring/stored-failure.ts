@@ -200,6 +200,20 @@ export function parseRevisionMessage(text: string): Failure {
   return service === undefined ? parseTaskError(text) : { ...parseVerdict(verdict), service }
 }
 
+const fixedRestoreErrors = new Map<string, FailureKind>([
+  ['the stack was removed', 'stack-removed'],
+  ['the stack was changed before it was known to run', 'stack-changed'],
+])
+
+/** The error of a restore, in the words of 0.5.0. Undefined unless the leader has worded it. */
+export function parseRestoreError(text: string): Failure | undefined {
+  const fixed = fixedRestoreErrors.get(text)
+  if (fixed) return { kind: fixed }
+  const [, nodeName, remedy] = /^(\S+) (?:has gone down|is down\. (Bring it back, or .*))$/.exec(text) ?? []
+  if (nodeName === undefined) return undefined
+  return remedy === undefined ? { kind: 'node-lost', nodeName } : { kind: 'node-awaited', nodeName, remedy }
+}
+
 /** The stored problem of a host is what its node has reported, after the host's name. */
 export function splitHostProblem(message: string): { host: string; text: string } {
   const [, host = '', text = message] = /^(\S+): (.*)$/s.exec(message) ?? []

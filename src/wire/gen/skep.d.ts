@@ -13257,6 +13257,9 @@ export namespace skep {
             /** StackRestore consumesSnapshot. */
             consumesSnapshot?: (boolean|null);
 
+            /** StackRestore failure. */
+            failure?: (skep.v1.Failure.$Properties|null);
+
             /**
              * Creates a new StackRestore instance using the specified properties.
              * @param [properties] Properties to set
@@ -13363,6 +13366,9 @@ export namespace skep {
 
                 /** StackRestore consumesSnapshot */
                 consumesSnapshot?: (boolean|null);
+
+                /** StackRestore failure */
+                failure?: (skep.v1.Failure.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -20308,6 +20308,7 @@ export const skep = $root.skep = (() => {
             StackRestore.prototype.notes = $util.emptyArray;
             StackRestore.prototype.fromSnapshot = null;
             StackRestore.prototype.consumesSnapshot = null;
+            StackRestore.prototype.failure = null;
 
             let $oneOfFields;
 
@@ -20386,6 +20387,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(184).bool(message.fromSnapshot);
                 if (message.consumesSnapshot != null)
                     writer.uint32(192).bool(message.consumesSnapshot);
+                if (message.failure != null)
+                    $root.skep.v1.Failure.encode(message.failure, writer.uint32(202).fork(), _depth + 1).ldelim();
                 if (message.fork != null)
                     $root.skep.v1.ForkOrder.encode(message.fork, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
@@ -20621,6 +20624,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.consumesSnapshot = reader.bool();
                             message._consumesSnapshot = "consumesSnapshot";
+                            continue;
+                        }
+                    case 25: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
                             continue;
                         }
                     }

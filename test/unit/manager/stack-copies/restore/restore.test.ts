@@ -142,6 +142,7 @@ describe('the restore of a stack', () => {
     await startUpTo(world, 'stage')
     await world.setDown(home)
     assert.deepEqual([await world.finish(), world.record().revision], [`failed: ${home} has gone down`, 0])
+    assert.deepEqual(world.record().failure, { kind: 'node-lost', nodeId: home, nodeName: home })
   })
 
   describe('whose node dies during the swap', () => {
