@@ -43,11 +43,14 @@ describe('the snapshot before a migration, with data on two nodes', function () 
   after(() => lab?.close())
 
   it('brings back all data that has not opted out, by the command that the failure names', async () => {
-    assert.doesNotMatch(await deploy(0, 'touch /db/rows'), /snapshot of the data/)
+    assert.doesNotMatch(await deploy(0, 'touch /db/rows'), /snapshot of/)
     await exec('app', 'echo before > /db/rows')
     await exec('files', 'echo before | tee /uploads/file /media/file')
     const report = await deploy(1, 'rm /db/rows; exit 3')
-    assert.match(report, /note: a snapshot of the data is taken first, because shop_migrate runs a migration\n/)
+    assert.match(
+      report,
+      /note: a snapshot of shop_db, shop_uploads is taken first, because shop_migrate runs a migration\n/,
+    )
     assert.match(await host.skep('stack', 'history', 'shop'), /SNAPSHOT[^]*^2 .* failed +kept /m)
     await exec('files', 'echo after | tee /uploads/file /media/file')
     await followAdvice(host, report, 'revision-snapshot.ts: stack rollback --data --to', { add: ['--yes'] })
