@@ -17,6 +17,7 @@ import { objectsAt } from '../stacks/rules/stack-entries.js'
 import type { FailedRevision } from '../stacks/rules/undo.js'
 import type { ReadTx } from '../store/store.js'
 import type { DataEvidence, DataVerdict } from './undo-evidence.js'
+import { findRenamed } from './undo-renames.js'
 
 const describedMax = 5
 
@@ -46,10 +47,18 @@ export async function listObstacles(
   const hasSnapshotFailed = listSnapshots(tx, failure.stack).some(
     ({ state, description }) => state === 'failed' && description.revision === failure.target,
   )
+  const namesOf = (wanted: PlannedChange['action']): string[] =>
+    changes.flatMap(({ kind, name, action }) => (kind === 'service' && action === wanted ? name : []))
+  const renamed = findRenamed(
+    namesOf('remove').flatMap((name) => tx.byName('service', name)?.spec ?? []),
+    namesOf('create').flatMap((name) => atTarget.get(name)?.service ?? []),
+  )
   const findReason = async (change: PlannedChange): Promise<string | undefined> => {
     const service = change.kind === 'service' ? tx.byName('service', change.name) : undefined
     // No version after the target has started, so none has touched the data.
     if (hasSnapshotFailed && awaitsSnapshot(service)) return undefined
+    if (change.kind === 'service' && renamed.has(change.name))
+      return findPlainReason({ ...change, risksData: false }, service)
     const plain = findPlainReason(change, service)
     if (plain !== undefined || change.kind !== 'service' || change.action === 'remove') return plain
     const earlier = rollbackTo === undefined ? service?.previousSpec : atTarget.get(change.name)?.service
@@ -59,7 +68,13 @@ export async function listObstacles(
     return dataReasons[await evidence.judge(earlier)]
   }
   const reasons = await Promise.all(changes.map(findReason))
-  return changes.flatMap(({ name }, at) => (reasons[at] ? { service: name, sentence: `${name} ${reasons[at]}.` } : []))
+  return changes.flatMap(({ kind, name }, at) => {
+    const partner = kind === 'service' ? renamed.get(name) : undefined
+    // Half of a rename would leave the data with two servers, or with none.
+    const isTied = partner !== undefined && changes.some((one, index) => one.name === partner && reasons[index])
+    const reason = reasons[at] ?? (isTied ? `is the same service as ${partner}` : undefined)
+    return reason ? { service: name, sentence: `${name} ${reason}.` } : []
+  })
 }
 
 /** The errors themselves may name what viewers must not see. */

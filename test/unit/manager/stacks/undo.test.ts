@@ -164,23 +164,30 @@ describe('a failed deployment of a stack with the defaults', () => {
     assert.deepEqual([shop.running('web'), shop.outcomes()?.at(-1)], [[], '5 deploy failed'])
   })
 
-  it('does not bring a renamed database back after a failed migration', async () => {
-    const migrate = (image: string): ServiceSpec => {
-      const spec = member('migrate', image)
-      return { ...spec, task: { ...spec.task, restart: { condition: 'none', maxAttempts: 0, windowNs: 0 } } }
-    }
-    const condition = 'service_completed_successfully'
-    const dependsOn = [{ service: 'shop_migrate', condition, restart: false, optional: false } as const]
-    const app = (image: string): ServiceSpec => worker(image, { before: { dependsOn, preStart: [] } })
-    await using shop = await startWithDefaults([member('db', 'db:1', {}, withData)])
-    shop.manager.agent.behave = ({ spec }) =>
-      (({ bad: 'fail', migrate: 'complete' }) as const)[spec.container?.image ?? ''] ?? 'run'
-    await shop.deploy({ services: [member('db', 'db:1', {}, withData), migrate('migrate'), app('worker:1')] })
-    await shop.deploy({ services: [member('pg', 'db:2', {}, withData), migrate('bad'), app('worker:2')], prune: true })
-    await shop.settle()
-    assert.equal(shop.store.view().byName('service', 'shop_db'), undefined)
-    assert.deepEqual([shop.running('pg'), shop.running('worker')], [['db:2'], ['worker:1']])
-  })
+  for (const [image, name, what] of [
+    ['db:2', 'pg', 'does not bring a renamed database back that has got another image'],
+    ['db:1', 'db', 'gives a database that was only renamed its name back'],
+  ] as const)
+    it(`${what}, after a failed migration`, async () => {
+      const migrate = (of: string): ServiceSpec => {
+        const spec = member('migrate', of)
+        return { ...spec, task: { ...spec.task, restart: { condition: 'none', maxAttempts: 0, windowNs: 0 } } }
+      }
+      const condition = 'service_completed_successfully'
+      const dependsOn = [{ service: 'shop_migrate', condition, restart: false, optional: false } as const]
+      const app = (of: string): ServiceSpec => worker(of, { before: { dependsOn, preStart: [] } })
+      await using shop = await startWithDefaults([member('db', 'db:1', {}, withData)])
+      shop.manager.agent.behave = ({ spec }) =>
+        (({ bad: 'fail', migrate: 'complete' }) as const)[spec.container?.image ?? ''] ?? 'run'
+      await shop.deploy({ services: [member('db', 'db:1', {}, withData), migrate('migrate'), app('worker:1')] })
+      const listNodes = (of: string): string[] => shop.manager.running(shop.service(of).id).map(({ nodeId }) => nodeId)
+      const home = listNodes('db')
+      await shop.deploy({ services: [member('pg', image, {}, withData), migrate('bad'), app('worker:2')], prune: true })
+      await shop.settle()
+      assert.equal(shop.store.view().byName('service', name === 'db' ? 'shop_pg' : 'shop_db'), undefined)
+      assert.deepEqual([shop.running(name), shop.running('worker'), listNodes(name)], [[image], ['worker:1'], home])
+      assert.equal(shop.reason() === '', name === 'db')
+    })
 
   it('removes a new service that shares the volume of one that stays', async () => {
     await using shop = await startWithDefaults([web('web:1')])
