@@ -1,12 +1,10 @@
 import { strict as assert } from 'node:assert'
-import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process'
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { execFileSync } from 'node:child_process'
 import { nullLogger } from '#base/log.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { eventually } from '#test/support/eventually.js'
+import { withFirewalld } from '#test/support/networks/firewalld.js'
 import { NetworkHost } from '#test/support/networks/network-host.js'
-import { skipWithout } from '../support/skip.js'
 
 const id = '1'.repeat(64)
 
@@ -132,30 +130,8 @@ describe('a host whose firewall drops what is forwarded', function () {
     assert.match(lines('iptables-nft')[2] ?? '', /skep/)
   })
 
-  /** The real one with a message bus of its own, where it is installed. */
   it('lets packets of containers pass firewalld', async function () {
-    if (!existsSync('/usr/sbin/firewalld')) skipWithout(this, 'firewalld', 'install it')
-    this.timeout(120_000)
-    const bus = join(host.folder, 'bus')
-    process.env['DBUS_SYSTEM_BUS_ADDRESS'] = `unix:path=${bus}`
-    const children: ChildProcess[] = []
-    const run = (...command: string[]): number =>
-      children.push(spawn('nsenter', [`--net=${host.host}`, ...command], { stdio: 'ignore', cwd: host.folder }))
-    try {
-      run(
-        'dbus-daemon',
-        '--config-file=/usr/share/dbus-1/system.conf',
-        `--address=unix:path=${bus}`,
-        '--nofork',
-        '--nopidfile',
-      )
-      await eventually('the bus is there', () => existsSync(bus))
-      run('firewalld', '--nofork', '--nopid')
-      await eventually(
-        'firewalld runs',
-        () => spawnSync('nsenter', [`--net=${host.host}`, 'firewall-cmd', '--state'], { stdio: 'ignore' }).status === 0,
-        { timeoutMs: 60_000, everyMs: 500 },
-      )
+    await withFirewalld(this, host, async () => {
       const ask = await start()
       assert.deepEqual(await ask(), both)
       assert.deepEqual(networks.firewall.others.names, ['firewalld'])
@@ -172,9 +148,6 @@ describe('a host whose firewall drops what is forwarded', function () {
       await networks.removeSandbox(id)
       await networks.tearDown()
       assert.equal(tool('firewall-cmd', '--zone=trusted', '--list-interfaces').trim(), '')
-    } finally {
-      for (const child of children) child.kill('SIGKILL')
-      delete process.env['DBUS_SYSTEM_BUS_ADDRESS']
-    }
+    })
   })
 })

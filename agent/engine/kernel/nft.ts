@@ -25,6 +25,7 @@ const runCommands = cFunction<[CPointer, string], number>(
 )
 
 const outputJson = 1 << 4
+const outputTerse = 1 << 11
 
 /** libnftables uses select(2), which crashes the process for higher descriptors. */
 const descriptorLimit = 1024
@@ -114,14 +115,14 @@ export class Nft implements Disposable {
     this.execute(commands, 0)
   }
 
-  /** Runs a `list` command. Returns what nft prints for people. */
-  text(command: string): string {
-    return this.execute(command, 0)
+  /** Runs a `list` command. Returns what nft prints for people. `withElements` is about named sets and maps. */
+  text(command: string, { withElements = true } = {}): string {
+    return this.execute(command, withElements ? 0 : outputTerse)
   }
 
   /** Runs a `list` command. Returns nft's JSON: the array in `nftables`. */
-  list(command: string): NftObject[] {
-    const text = this.execute(command, outputJson)
+  list(command: string, { withElements = true } = {}): NftObject[] {
+    const text = this.execute(command, outputJson | (withElements ? 0 : outputTerse))
     if (text === '') return []
     return (JSON.parse(text) as { nftables: NftObject[] }).nftables
   }
@@ -169,7 +170,7 @@ export class Nft implements Disposable {
 /** One object of nft's JSON output. Only the kinds that are read here have types. */
 export interface NftObject {
   table?: { family: string; name: string }
-  chain?: { family: string; table: string; name: string; hook?: string; prio?: number; policy?: string }
+  chain?: { family: string; table: string; name: string; type?: string; hook?: string; prio?: number; policy?: string }
   rule?: { family: string; table: string; chain: string; handle: number; comment?: string; expr: unknown[] }
   set?: NftSet
   map?: NftSet

@@ -47,11 +47,12 @@ import { addressFindings, blameMissingAddress, remedyByAddress } from './address
 import { backupFindings } from './backup-findings.js'
 import { BackupPlaces } from './backup-places.js'
 import { nodeCertificateFindings } from './certificate-findings.js'
+import { withClosedSites, withoutClosedPorts } from './closed-sites.js'
 import { containerFindings } from './container-findings.js'
 import { DiskWatch } from './disk-watch.js'
 import { dockerFindings } from './docker-findings.js'
 import { problem, withCode } from './finding.js'
-import { firewallFindings } from './firewall-findings.js'
+import { firewallFindings, reportClosedPorts } from './firewall-findings.js'
 import { startFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
 import { stalledLogFindings } from './log-findings.js'
@@ -59,7 +60,7 @@ import { lossFindings } from './loss-findings.js'
 import { memoryFindings } from './memory-findings.js'
 import { supersededFindings } from './move-findings.js'
 import { narrowPathFindings, withoutPassedMtu } from './mtu-findings.js'
-import { nameFindings } from './name-findings.js'
+import { checkNames } from './name-findings.js'
 import { usualPorts } from '../http/visit.js'
 import { networkFindings } from './network-findings.js'
 import { pressureFindings, unstartedCheckFindings } from './pressure-findings.js'
@@ -144,7 +145,8 @@ export class Doctor {
     selection: Selection,
     asked: Promise<Site[]> = this.deps.sites.check(signal, selection),
   ): Promise<DoctorReport> {
-    return withSiteFindings(...(await Promise.all([this.examineSwarm(signal, selection), asked])))
+    const [report, sites] = await Promise.all([this.examineSwarm(signal, selection), asked])
+    return withSiteFindings(withoutClosedPorts(report), sites)
   }
 
   /**
@@ -179,13 +181,10 @@ export class Doctor {
     const faults = await runSteps(judgeSwarm({ tx, nowMs: clock.nowMs(), answers, requests, services }), clock, () =>
       store.nextTurn(),
     )
-    const ofNames = await nameFindings(
-      { lookUp: resolveHostName, usualPorts, clock, ids: this.deps.ids },
-      tx,
-      signal,
-      (id) => selectsService(selection, tx.get('service', id)),
-    )
-    return swarmReport(tx, faults, answers, ofNames)
+    const seesService = (id: string): boolean => selectsService(selection, tx.get('service', id))
+    const visiting = { lookUp: resolveHostName, usualPorts, clock, ids: this.deps.ids }
+    const names = await checkNames(visiting, tx, signal, seesService)
+    return withClosedSites(swarmReport(tx, faults, answers, names.findings), tx, names.addresses, seesService)
   }
 
   private reviewOnWorker(own: HostReport): HostReport {
@@ -336,6 +335,7 @@ export class Doctor {
       NodeID: membership?.identity.nodeId ?? '',
       DataPathMtu: membership ? kernel.underlayMtu(membership.state.dataPathAddress) : 0,
       ...(parts.networkTables.hasWorkingTunnels && { HasWorkingTunnels: true }),
+      ...reportClosedPorts(ofFirewall),
       Findings: blameMissingAddress(ofPaths.length > 0 ? withoutPassedMtu(findings) : findings),
     }
   }

@@ -1,12 +1,13 @@
 import { groupBy } from '#base/group.js'
 import { familyOf } from '#base/ip-family.js'
 import { listSome } from '#base/list-some.js'
+import type { GuardedPort } from '#engine/network/firewall/closed-ports.js'
 import { usersChain } from '#engine/network/firewall/filter-table.js'
 import type { FirewallState } from '#engine/network/firewall/host-firewall.js'
 import { containerMark, refusalMemoryMinutes } from '#engine/network/firewall/host-ruleset.js'
 import type { PortGap } from '#engine/network/firewall/port-gaps.js'
 import type { RefusedForward } from '#engine/network/firewall/refused-forwards.js'
-import type { Finding } from '#model/monitoring/doctor-report.js'
+import type { Finding, HostReport } from '#model/monitoring/doctor-report.js'
 import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 import { ok, problem, withCode } from './finding.js'
 
@@ -24,7 +25,37 @@ export function firewallFindings(state: FirewallState): Finding[] {
   if (found.length > 0) return found
   const others = state.passed.length === 0 ? [] : [`${state.passed.join(', ')} let containers pass`]
   const rules = state.hasUsersRules ? [`${usersChain} filters forwarded ports, but no routes or relayed ports`] : []
-  return [ok('firewall', [...others, ...rules].join('; ') || 'no other firewall')]
+  return [ok('firewall', [...others, ...rules, ...describeGuarded(state.guarded)].join('; ') || 'no other firewall')]
+}
+
+/** A closed port is no fault of the host, because visitors may come through another one. */
+function describeGuarded(guarded: readonly GuardedPort[]): string[] {
+  const isRepeated = ({ port, family, firewall, admits }: GuardedPort): boolean =>
+    family === 6 &&
+    guarded.some((one) => one.family === 4 && one.port === port && one.firewall === firewall && one.admits === admits)
+  const sentenceOf = ({ firewall, admits, family }: GuardedPort, ports: string): string =>
+    `${firewall} ${admits === 'nobody' ? 'closes' : 'admits only some clients to'} ${ports}${family === 6 ? ' over IPv6' : ''}`
+  const groups = groupBy(
+    guarded.filter((one) => !isRepeated(one)),
+    (one) => sentenceOf(one, ''),
+  )
+  return [...groups.values()].flatMap((same) => {
+    const names = same.map(({ port }) => `${port}/tcp`)
+    return same.slice(0, 1).map((first) => sentenceOf(first, listSome(names, namedMax)))
+  })
+}
+
+export function reportClosedPorts({ guarded }: FirewallState): Pick<HostReport, 'ClosedPorts'> {
+  const ClosedPorts = guarded
+    .filter(({ admits }) => admits === 'nobody')
+    .map(({ port, addresses, isMainFamily, firewall, command }) => ({
+      Port: port,
+      Addresses: addresses,
+      IsMainFamily: isMainFamily,
+      Firewall: firewall,
+      Command: command,
+    }))
+  return ClosedPorts.length > 0 ? { ClosedPorts } : {}
 }
 
 function warning(Code: ProblemCode, Key: string, Message: string, Remedy: string): Finding {

@@ -30,12 +30,13 @@ function merge(all: readonly FindingOf[]): Finding[] {
 }
 
 /** Whether the names of routes lead to the swarm. The answer holds only for this host, so it is not in the set of problems. */
-export async function nameFindings(
+export async function checkNames(
   deps: VisitDeps,
   view: ReadTx,
   signal: AbortSignal,
   seesService: (id: string) => boolean = () => true,
-): Promise<Finding[]> {
+): Promise<{ findings: Finding[]; addresses: ReadonlyMap<string, readonly string[]> }> {
+  const addresses = new Map<string, readonly string[]>()
   const ownerOf = addressOwnersIn(view)
   const untilMs = deps.clock.monotonicMs() + namesMaxMs
   const [turns, lookUps] = [new Semaphore(namesAtOnce), new Semaphore(lookUpsAtOnce)]
@@ -62,6 +63,7 @@ export async function nameFindings(
       return warning(`cannot be resolved. ${asSentence(resolved.failure)}`, "Check this host's DNS servers.")
     if (resolved.value.length === 0)
       return warning('cannot be found in DNS from this host.', `${capitalize(recordRemedy)}.`)
+    addresses.set(site.name, resolved.value)
     const visits = await Promise.all(resolved.value.slice(0, addressesMax).map((address) => visit(site, address)))
     const judged = judgeVisits(view, site, visits, deps.clock.nowMs())
     const worst = judged.find(({ fault }) => fault?.level === 'problem') ?? judged.find(({ fault }) => fault)
@@ -70,7 +72,7 @@ export async function nameFindings(
     return warning(`resolved to ${address}. On port ${port}, ${worst.fault.cause}.`, asSentence(worst.fault.remedy))
   }
   const check = (site: Site): Promise<FindingOf> => turns.run(async () => [site.name, await checkSite(site)], signal)
-  return merge(await Promise.all(listSites(view, seesService).map(check)))
+  return { findings: merge(await Promise.all(listSites(view, seesService).map(check))), addresses }
 }
 
 /** For each name, the route with the shortest path. */

@@ -1,4 +1,4 @@
-import type { DoctorReport } from '#model/monitoring/doctor-report.js'
+import { isAboutVisitors, type DoctorReport } from '#model/monitoring/doctor-report.js'
 import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 import type { StatusFinding } from '#model/monitoring/status-report.js'
 
@@ -52,9 +52,9 @@ export function selectFindings({ Hosts, Between, Services = [] }: DoctorReport, 
 }
 
 function affects(parts: StackParts, finding: StatusFinding, hostId: string | undefined): boolean {
-  const { Check, Level, Code = 'host-fault', Subject, Key = '', ServiceIDs = [] } = finding
-  // Doctor has looked up only the names of this stack.
-  if (Check === 'name' || ServiceIDs.some((id) => parts.serviceIds.has(id))) return true
+  const { Level, Code = 'host-fault', Subject, Key = '', ServiceIDs = [] } = finding
+  // Doctor has followed only the visitors of this stack.
+  if (isAboutVisitors(finding) || ServiceIDs.some((id) => parts.serviceIds.has(id))) return true
   const { Kind: kind, ID: id = '' } = Subject ?? {}
   if (kind === 'stack') return id === parts.name
   if (kind === 'service') return parts.serviceIds.has(id)

@@ -21,7 +21,21 @@ export interface HostReport {
   DataPathMtu: number
   /** Set if its WireGuard tunnels were seen to reach other nodes. */
   HasWorkingTunnels?: boolean
+  /** Only on the way from a node to the manager, which knows whether visitors need these ports. */
+  ClosedPorts?: ClosedPort[]
   Findings: Finding[]
+}
+
+/** A TCP port of the proxy or of a relay that a firewall of the host closes to everybody, in one IP family. */
+export interface ClosedPort {
+  Port: number
+  /** The host's addresses in that family. */
+  Addresses: string[]
+  /** False for IPv6 on a host that has IPv4 too. */
+  IsMainFamily: boolean
+  Firewall: string
+  /** Opens the port. */
+  Command: string
 }
 
 /** The result of one check. */
@@ -52,6 +66,9 @@ export const findingsOf = ({ Hosts: hosts, Between: between, Services: services 
   ...between,
   ...services,
 ]
+
+/** Doctor makes these checks only on request, and only for the sites that the request selects. */
+export const isAboutVisitors = ({ Check }: Finding): boolean => Check === 'name' || Check === 'visitors'
 
 /** The first argument of skepd with which it prints a `HostReport` as JSON and ends. */
 export const checkHostCommand = 'check-host'

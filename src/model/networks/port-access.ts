@@ -56,6 +56,11 @@ export function boundAddressOf(access: Pick<PortAccess, 'address'> | undefined):
   return !access || ['', '0.0.0.0', '::'].includes(access.address) ? undefined : access.address
 }
 
+/** Whether the port is meant for every client, at every address of its families. */
+export function isPublicPort(access: PortAccess | undefined): boolean {
+  return boundAddressOf(access) === undefined && !access?.allowedSubnets.length
+}
+
 export function isLoopback(address: string): boolean {
   return address === '::1' || address.startsWith('127.')
 }
@@ -122,8 +127,7 @@ export function accessOfJson({ Skep }: Pick<PublishedPortJson, 'Skep'>): PortAcc
  */
 export function splitByWidth<Port extends PortConfig>(ports: readonly Port[]): { wide: Port[]; narrow: Port[] } {
   const restricted = ports.filter(({ access }) => access)
-  const isNarrow = ({ access }: Port): boolean =>
-    boundAddressOf(access) !== undefined || !!access?.allowedSubnets.length
+  const isNarrow = ({ access }: Port): boolean => !isPublicPort(access)
   // In the other family, the same number may be private.
   const numbers = new Set(restricted.filter((port) => isNarrow(port) && port.publishedPort !== 0).map(numberOf))
   const isWide = (port: Port): boolean => !isNarrow(port) && !numbers.has(numberOf(port))

@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { encodeJson } from '#base/json-bytes.js'
-import type { Finding, HostReport } from '../monitoring/doctor-report.js'
+import type { ClosedPort, Finding, HostReport } from '../monitoring/doctor-report.js'
 import {
   complete,
   count,
@@ -41,6 +41,9 @@ const reportFields = shape<Partial<HostReport>>({
   NodeID: text,
   DataPathMtu: whole,
   HasWorkingTunnels: flag,
+  ClosedPorts: listOf(
+    complete<ClosedPort>({ Port: count, Addresses: texts, IsMainFamily: flag, Firewall: text, Command: text }),
+  ),
   Findings: listOf(
     // Only the findings of a manager about services have a failure.
     complete<Omit<Finding, 'Failure'>>({

@@ -51,6 +51,56 @@ export function judgePacket(
   return follow(rules)
 }
 
+/** What may become of a packet in a chain. If neither holds, the chain drops it. */
+interface Fates {
+  isAccepted: boolean
+  returns: boolean
+}
+
+/**
+ * Whether the chain INPUT accepts such a packet from any client at all. A rule about the client's address, or with an
+ * unknown condition, may hold or not, so both ways are followed.
+ */
+export function admitsSomebody(table: FilterTable, packet: StrangersPacket): boolean {
+  const known = new Map<string, Fates>([
+    ['ACCEPT', { isAccepted: true, returns: false }],
+    ['NFQUEUE', { isAccepted: true, returns: false }],
+    ['DROP', { isAccepted: false, returns: false }],
+    ['REJECT', { isAccepted: false, returns: false }],
+  ])
+  // The kernel refuses loops of chains. A target such as LOG has no rules, and so returns.
+  const fatesIn = (chain: string): Fates => {
+    const fates = known.get(chain) ?? follow(chain)
+    known.set(chain, fates)
+    return fates
+  }
+  const follow = (chain: string): Fates => {
+    let returns = false
+    for (const { conditions, target, isGoto } of rulesOf(table, chain)) {
+      const answers = conditions.map((condition) => holdsForSomebody(condition, packet))
+      if (answers.includes(false)) continue
+      const fates = fatesIn(target)
+      if (fates.isAccepted) return fates
+      const leaves = isGoto || target === 'RETURN'
+      returns ||= leaves && fates.returns
+      if (!answers.includes(undefined) && (leaves || !fates.returns)) return { isAccepted: false, returns }
+    }
+    return { isAccepted: false, returns: true }
+  }
+  const { isAccepted, returns } = fatesIn('INPUT')
+  return isAccepted || (returns && table.policies.get('INPUT') !== 'DROP')
+}
+
+const sourceOptions = ['-s', '--src-range', '--ctorigsrc', '--match-set']
+const localSource = /^(127\.|::1(\/|$)|fe80:)/
+
+/** Undefined if it depends on the client, or is unknown. No visitor has a loopback or link-local address. */
+function holdsForSomebody(condition: Condition, packet: StrangersPacket): boolean | undefined {
+  const { option, values } = condition
+  const dependsOnClient = sourceOptions.includes(option) && !values.every((value) => localSource.test(value))
+  return dependsOnClient ? undefined : holds(condition, packet)
+}
+
 /** Whether the rule asks for the port after the translation. */
 export function namesTargetPort({ conditions }: FilterRule): boolean {
   return conditions.some(({ option, isNegated }) => !isNegated && (option === '--dport' || option === '--dports'))
@@ -78,9 +128,9 @@ function matchesOption(option: string, values: readonly string[], packet: Strang
   const { protocol, input, output, original, destination } = packet
   switch (option) {
     case '-p':
-      return value === protocol
+      return values.includes(protocol)
     case '-i':
-      return isDevice(value, input)
+      return values.some((pattern) => isDevice(pattern, input))
     case '-o':
       return output !== undefined && isDevice(value, output)
     case '-s':
@@ -93,7 +143,7 @@ function matchesOption(option: string, values: readonly string[], packet: Strang
     case '--match-set':
       return second === 'src' ? false : undefined
     case '-d':
-      return hasAddress(value, destination.address)
+      return hasAnyAddress(values, destination.address)
     case '--ctorigdst':
       return hasAddress(value, original.address)
     case '--dport':
@@ -118,6 +168,11 @@ function matchesOption(option: string, values: readonly string[], packet: Strang
 /** A final `+` stands for any rest of the name. */
 function isDevice(pattern: string, name: string): boolean {
   return pattern.endsWith('+') ? name.startsWith(pattern.slice(0, -1)) : pattern === name
+}
+
+function hasAnyAddress(texts: readonly string[], address: string): boolean | undefined {
+  const answers = texts.map((text) => hasAddress(text, address))
+  return answers.includes(true) || (answers.includes(undefined) ? undefined : false)
 }
 
 function hasAddress(text: string, address: string): boolean | undefined {

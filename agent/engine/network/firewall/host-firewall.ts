@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { httpDevice } from '#model/http/http-network.js'
 import { readSysctl } from '../../kernel/sysctl.js'
+import { findGuardedPorts, mayClosePorts, type GuardedPort } from './closed-ports.js'
 import { hasUsersRules } from './filter-table.js'
 import { Forwarding } from './forwarding.js'
 import { routedAmong } from '../host-addresses.js'
@@ -39,6 +40,8 @@ export interface FirewallState {
   /** The programs of iptables in which nothing jumps to those rules. */
   unreached: readonly string[]
   gaps: readonly PortGap[]
+  /** The ports of the proxy and of relays from which other firewalls keep strangers. */
+  guarded: readonly GuardedPort[]
   refused: readonly RefusedForward[]
 }
 
@@ -80,6 +83,7 @@ export class HostFirewall implements Disposable {
     this.guard.add(tableName, () => this.table.restore())
     this.others = new OtherFirewalls({
       ...deps,
+      tableName,
       untouched: options.unruled ?? [],
       closed: () => this.forwarding.closed,
       devices: () => [...this.table.bridges, ...(kernel.links.find(ingressDevice) ? [ingressDevice] : [])],
@@ -119,12 +123,15 @@ export class HostFirewall implements Disposable {
     const { others, forwarding } = this
     const tables = others.filterTables
     const hasRules = tables.some(({ table }) => hasUsersRules(table))
+    const filters = others.listInputFilters().filter(mayClosePorts)
+    const [ports, entrances] = hasRules || filters.length > 0 ? [listPorts(), this.listEntrances()] : [[], []]
     return {
       passed: others.names,
       droppingChains: others.droppingChains,
       hasUsersRules: hasRules,
       unreached: others.listUnreached(),
-      gaps: hasRules ? findPortGaps(tables, listPorts(), this.listEntrances()) : [],
+      gaps: findPortGaps(tables, ports, entrances),
+      guarded: findGuardedPorts(filters, ports, entrances),
       refused: forwarding.closed.length > 0 ? listRefusedForwards(this.deps.kernel, this.tableName) : [],
     }
   }

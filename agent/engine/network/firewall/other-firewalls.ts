@@ -5,11 +5,13 @@ import { Sequencer } from '#base/sequencer.js'
 import { execOk } from '#sys/exec.js'
 import type { HostKernel } from '../host-kernel.js'
 import type { Family } from '../types.js'
+import type { InputFilter } from './closed-ports.js'
 import { hasUsersRules, isUsersJump, parseFilterTable, rulesOf, usersChain, type FilterTable } from './filter-table.js'
 import { acceptsContainers, clearForwardChain, completeForwardChain } from './forward-chain.js'
 import { containerMark } from './host-ruleset.js'
 import { familyNames, hasFilterTable, iptablesPrograms, listUsualPrograms } from './iptables-programs.js'
 import type { IptablesProgram } from './iptables-programs.js'
+import { readNftFilters, type NftChain, type NftFilter } from './nft-filters.js'
 import type { FamilyTable } from './port-gaps.js'
 
 /** As nft prints the mark. */
@@ -33,6 +35,8 @@ export interface OtherFirewallsDeps {
   kernel: HostKernel
   clock: Clock
   log: Logger
+  /** The daemon's own table. The names of its other tables begin with this one. */
+  tableName: string
   /** The host's devices of containers' networks. */
   devices: () => readonly string[]
   /** Families whose firewalls stay as they are. */
@@ -66,6 +70,8 @@ export class OtherFirewalls implements Disposable {
   private dropping: ReadonlySet<string> = new Set()
   private passed: ReadonlySet<string> = new Set()
   private hasFirewalld = false
+  /** The chains of others in nftables that filter packets for the host itself, and their rules once somebody has asked. */
+  private input: { chains: readonly NftChain[]; filters?: NftFilter[] } = { chains: [] }
   /** The programs that have rules, with undefined for one that cannot list them. */
   private readonly listings = new Map<IptablesProgram, Listing | undefined>()
 
@@ -86,6 +92,20 @@ export class OtherFirewalls implements Disposable {
     return [...this.listings].flatMap(([{ family }, listing]) => (listing ? [{ family, table: listing.table }] : []))
   }
 
+  /** All that filters packets for the host itself, as of the last check. */
+  listInputFilters(): InputFilter[] {
+    const ofIptables = [...this.listings].flatMap(([program, listing]) =>
+      listing ? [{ program, family: program.family, table: listing.table }] : [],
+    )
+    const isListed = ({ family, table, name }: NftChain): boolean =>
+      ofIptables.some(
+        ({ program }) =>
+          program.backend === 'nft' && `${family} ${table} ${name}` === `${familyNames[program.family]} filter INPUT`,
+      )
+    this.input.filters ??= this.input.chains.flatMap((chain) => (isListed(chain) ? [] : this.readFilters(chain)))
+    return [...ofIptables, ...this.input.filters]
+  }
+
   /** The programs whose chain DOCKER-USER has rules that no packet reaches. */
   listUnreached(): string[] {
     return [...this.listings].flatMap(([program, listing]) => {
@@ -96,9 +116,10 @@ export class OtherFirewalls implements Disposable {
     })
   }
 
-  /** Resolves when the changes that the kernel has reported are checked. */
+  /** Resolves when the changes that the kernel has reported are checked, and those of the old iptables, which it does not report. */
   async catchUp(): Promise<void> {
-    if (this.nftChanged && this.lastFailure === '') await this.open()
+    const mayHaveChanged = this.nftChanged || [...this.listings.keys()].some(({ backend }) => backend === 'legacy')
+    if (mayHaveChanged && this.lastFailure === '') await this.open()
     else await this.work.run(() => undefined)
   }
 
@@ -179,16 +200,33 @@ export class OtherFirewalls implements Disposable {
   }
 
   private async openNftables(): Promise<void> {
-    this.warnOfDroppingChains()
+    const { kernel, tableName } = this.deps
+    const chains = kernel.nft
+      .list('list chains')
+      .flatMap(({ chain }) => (chain && chain.table !== reloadTable ? chain : []))
+    const filtersInput = ({ hook, type, table }: NftChain): boolean =>
+      hook === 'input' && type === 'filter' && !table.startsWith(tableName)
+    this.input = { chains: chains.filter(filtersInput) }
+    this.warnOfDroppingChains(chains)
     this.hasFirewalld = await this.openFirewalld()
   }
 
+  private readFilters(chain: NftChain): NftFilter[] {
+    try {
+      return readNftFilters(this.deps.kernel.nft, chain)
+    } catch (thrown) {
+      // The table may just have been deleted, which causes another check.
+      this.deps.log.warn('cannot read a table of nftables', { table: chain.table, reason: messageOf(thrown) })
+      return []
+    }
+  }
+
   /** Tables that an administrator wrote are not changed, but a firewall that drops everything is named. */
-  private warnOfDroppingChains(): void {
+  private warnOfDroppingChains(chains: readonly NftChain[]): void {
     const { kernel, log } = this.deps
     const dropping = new Set<string>()
-    for (const { chain } of kernel.nft.list('list chains')) {
-      if (chain?.hook !== 'forward' || chain.policy !== 'drop' || chain.table === reloadTable) continue
+    for (const chain of chains) {
+      if (chain.hook !== 'forward' || chain.policy !== 'drop') continue
       const name = `${chain.family} ${chain.table} ${chain.name}`
       if (['ip filter FORWARD', 'ip6 filter FORWARD'].includes(name)) continue
       if (kernel.nft.text(`list chain ${name}`).includes(markInLists)) continue

@@ -55,7 +55,7 @@ export function findPortGaps(
 }
 
 /** How a port is reached by one device. */
-interface Way {
+export interface Way {
   open: ServedPort
   family: Family
   device: string
@@ -63,7 +63,7 @@ interface Way {
   address: string
 }
 
-function waysOf(sockets: readonly ServedPort[], addresses: readonly Entrance[]): Way[] {
+export function waysOf(sockets: readonly ServedPort[], addresses: readonly Entrance[]): Way[] {
   return sockets.flatMap((open) => {
     const family = familyOf(open.hostIp)
     const isWildcard = open.hostIp === anyAddress[family]
@@ -78,7 +78,7 @@ function waysOf(sockets: readonly ServedPort[], addresses: readonly Entrance[]):
 function findGap(tables: readonly FamilyTable[], ways: readonly Way[], isTargetPort: boolean): PortGap | undefined {
   const tablesOf = (way: Way): FilterTable[] =>
     tables.flatMap(({ family, table }) => (family === way.family ? [table] : []))
-  const closing = (way: Way): FilterTable[] => tablesOf(way).filter((table) => dropOf(table, forwarded(way)))
+  const closing = (way: Way): FilterTable[] => tablesOf(way).filter((table) => isMeantClosed(table, way))
   const gapAt = ({ open, device }: Way, cause: PortGap['cause']): PortGap => ({ open, device, cause })
   if (!ways.some((way) => closing(way).length > 0)) {
     const isMeant = (way: Way): boolean =>
@@ -122,8 +122,18 @@ function isAcceptedEarlier(table: FilterTable, way: Way): boolean {
   return judgePacket(table, earlier, forwarded(way), true)?.passes ?? false
 }
 
-function closesInput(table: FilterTable, { open: { protocol, port }, device, address }: Way): boolean {
-  const packet = { protocol, input: device, original: { address, port }, destination: { address, port } }
-  const verdict = judgePacket(table, rulesOf(table, 'INPUT'), packet)
+/** Whether the administrator's chain is meant to close the port. */
+export function isMeantClosed(table: FilterTable, way: Way): boolean {
+  return dropOf(table, forwarded(way)) !== undefined
+}
+
+/** The packet of a connection that ends on the host. */
+export function incoming({ open: { protocol, port }, device, address }: Way): StrangersPacket {
+  return { protocol, input: device, original: { address, port }, destination: { address, port } }
+}
+
+/** Whether the chain INPUT keeps strangers out. */
+export function closesInput(table: FilterTable, way: Way): boolean {
+  const verdict = judgePacket(table, rulesOf(table, 'INPUT'), incoming(way))
   return verdict ? !verdict.passes : table.policies.get('INPUT') === 'DROP'
 }

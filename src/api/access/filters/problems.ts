@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { DoctorReport, Finding } from '#model/monitoring/doctor-report.js'
+import { isAboutVisitors, type DoctorReport, type Finding } from '#model/monitoring/doctor-report.js'
 import { problemKindOf, type ProblemCode } from '#model/monitoring/problem-codes.js'
 import type { ProblemJson, ProblemsJson, SubjectJson } from '#model/monitoring/problem-json.js'
 import type { Scope } from '../scope.js'
@@ -87,8 +87,8 @@ export function filterFindings<T extends Finding>(scope: Scope, findings: T[]): 
     const { Level, Check, Code = 'host-fault', Subject } = finding
     if (Level === 'ok' && Subject?.Kind !== 'stack')
       return scope.seesAllStacks || publicChecks.includes(Check) ? [finding] : []
-    // Doctor looks up only the names of the user's routes.
-    if (Check === 'name') return [finding]
+    // Doctor follows only the visitors of the user's sites.
+    if (isAboutVisitors(finding)) return [finding]
     const visibility = visibilityOf(scope, Code, Subject)
     if (visibility !== 'general') return visibility === 'whole' ? [filterMessages(scope, withoutHolder(finding))] : []
     return [{ ...finding, ...generalTexts(Code, Subject), Key: undefined, ServiceIDs: undefined }]

@@ -1,4 +1,4 @@
-import type { DoctorReport, Finding } from '#model/monitoring/doctor-report.js'
+import { isAboutVisitors, type DoctorReport, type Finding } from '#model/monitoring/doctor-report.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ObjectFinding } from '#model/engine-api/swarm-changes.js'
@@ -27,7 +27,7 @@ export interface ProblemSources {
 
 /** The doctor's checks that the live findings have sooner. */
 const liveChecks = new Set(['nodes', 'ports', 'managers', 'tasks', 'job', 'update', 'settings', 'site'])
-const routeChecks = new Set(['proxy', 'route', 'certificate', 'name'])
+const routeChecks = new Set(['proxy', 'route', 'certificate', 'name', 'visitors'])
 const volumeChecks = new Set(['backup', 'standby copy', 'protection', 'volume move', 'volume kept aside'])
 
 /** Problems before warnings, and within each, nodes before services, because they are often the cause. */
@@ -104,9 +104,9 @@ function mergeHosts(problems: readonly Problem[]): Problem[] {
   })
 }
 
-/** What a report adds to the leader's problems: the checks that have passed, and the look-ups of names, which only doctor makes. */
+/** What a report adds to the leader's problems: the checks that have passed, and those of the visitors' way, which only doctor makes. */
 export function withoutKeptProblems({ Hosts, Between, Services = [] }: DoctorReport): DoctorReport {
-  const isExtra = ({ Level, Check }: Finding): boolean => Level === 'ok' || Check === 'name'
+  const isExtra = (finding: Finding): boolean => finding.Level === 'ok' || isAboutVisitors(finding)
   return {
     Hosts: Hosts.map((host) => ({ ...host, Findings: host.Findings.filter(isExtra) })),
     Between: Between.filter(isExtra),

@@ -1,5 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { firewallFindings } from '#daemon/doctor/firewall-findings.js'
+import { listProxyPorts } from '#daemon/doctor/served-ports.js'
+import { findGuardedPorts } from '#engine/network/firewall/closed-ports.js'
 import { parseFilterTable } from '#engine/network/firewall/filter-table.js'
 import { completeForwardChain } from '#engine/network/firewall/forward-chain.js'
 import type { FirewallState } from '#engine/network/firewall/host-firewall.js'
@@ -11,6 +13,7 @@ const quiet: FirewallState = {
   hasUsersRules: false,
   unreached: [],
   gaps: [],
+  guarded: [],
   refused: [],
 }
 
@@ -63,6 +66,27 @@ describe('the findings about firewalls', () => {
       ).map(({ cause }) => cause)
     assert.deepEqual(causes('-p tcp -m tcp --dport 22 -j ACCEPT'), [])
     assert.deepEqual(causes('-p tcp -m multiport --dports 22,8000:8100 -j ACCEPT'), ['not-forwarded'])
+  })
+
+  it("name ufw and its command if it closes the proxy's port", () => {
+    const examine = (...allowed: string[]) =>
+      findGuardedPorts(
+        [{ program: { name: 'iptables-nft', family: 4, backend: 'nft' }, family: 4, table: ufw(...allowed) }],
+        listProxyPorts([80, 443]),
+        [{ device: 'eth0', address: '192.0.2.1' }],
+      )
+    const describe = (...allowed: string[]) => firewallFindings({ ...quiet, guarded: examine(...allowed) })[0]?.Message
+    assert.equal(describe(), 'ufw closes 80/tcp, 443/tcp')
+    assert.equal(describe('-p tcp -m multiport --dports 80,443 -j ACCEPT'), 'no other firewall')
+    assert.equal(
+      describe('-s 10.0.0.0/8 -p tcp -m tcp --dport 443 -j ACCEPT'),
+      'ufw closes 80/tcp; ufw admits only some clients to 443/tcp',
+    )
+    // A rule of "ufw allow" would come after the one of "ufw deny".
+    assert.deepEqual(
+      examine('-p tcp -m tcp --dport 80 -j DROP').map(({ command }) => command),
+      ['iptables-nft -I INPUT -p tcp --dport 80 -j ACCEPT', 'ufw allow 443/tcp'],
+    )
   })
 })
 

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import * as http from 'node:http'
 import * as https from 'node:https'
 import { must } from '#base/assert.js'
-import { nameFindings } from '#daemon/doctor/name-findings.js'
+import { checkNames } from '#daemon/doctor/name-findings.js'
 import { traceRoute } from '#daemon/http/route-trace.js'
 import type { VisitDeps } from '#daemon/http/visit.js'
 import type { ProxyTask } from '#agent/http/proxy-state.js'
@@ -73,7 +73,7 @@ withPrograms(describe, 'haproxy')('a site as its visitors see it', () => {
     ids: swarm.manager.ids,
     usualPorts,
   })
-  const doctor = async (): Promise<string> => textOf(await nameFindings(deps(), swarm.store.view(), never))
+  const doctor = async (): Promise<string> => textOf((await checkNames(deps(), swarm.store.view(), never)).findings)
   const trace = async (url = name): Promise<Finding[]> => {
     const view = swarm.store.view()
     const statuses = routeStatuses(view, swarm.clock.nowMs()).map((one) => ({

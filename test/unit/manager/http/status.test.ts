@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { must } from '#base/assert.js'
-import { nameFindings } from '#daemon/doctor/name-findings.js'
+import { checkNames } from '#daemon/doctor/name-findings.js'
 import { swarmReport } from '#daemon/doctor/swarm-report.js'
 import { withIds } from '#manager/monitoring/problems/judge.js'
 import { routeFaults } from '#manager/monitoring/problems/route-faults.js'
@@ -54,7 +54,7 @@ describe('the state of routes and certificates', () => {
   const statuses = () => routeStatuses(swarm.store.view(), swarm.clock.nowMs())
   const examine = async () => {
     const view = swarm.store.view()
-    const ofNames = await nameFindings(visitDeps(), view, never)
+    const { findings: ofNames } = await checkNames(visitDeps(), view, never)
     const { Services = [] } = swarmReport(view, withIds(routeFaults(view, swarm.clock.nowMs())), new Map(), ofNames)
     return linesOf(Services.filter(({ Check }) => Check !== 'tasks'))
   }
