@@ -8,6 +8,14 @@ export type OutputStream = Writable & { readonly isTTY?: boolean; readonly colum
 /** Standard input. A terminal has a raw mode. */
 export type InputStream = Readable & { readonly isTTY?: boolean; setRawMode?(raw: boolean): unknown }
 
+/** How this computer reaches others than the daemon. Neither function rejects, and both answer within seconds. */
+export interface ClientNetwork {
+  /** Empty if the name has no address, or the look-up fails. */
+  lookUp(name: string): Promise<string[]>
+  /** Opens a TCP connection, and closes it without a word. */
+  tryPort(address: string, port: number): Promise<'open' | 'refused' | 'silent' | 'unreachable'>
+}
+
 /** The environment of every verb: the daemon and the streams. */
 export interface Context {
   readonly api: EngineApi
@@ -24,6 +32,7 @@ export interface Context {
   readonly stderr: OutputStream
   readonly environment: NodeJS.ProcessEnv
   readonly clock: Clock
+  readonly network: ClientNetwork
   /** Aborted when Ctrl-C or SIGTERM ends the command. */
   readonly signal: AbortSignal
   /** Until it is disposed, signals call `handler` instead of ending the command. `withSigpipe`: so does a closed output. */

@@ -12,6 +12,7 @@ import { isWindows } from '#sys/portable-files.js'
 import { loadCommand } from './command-loaders.js'
 import { createEngineApi } from './engine-api.js'
 import { runProgram, type Program } from './program.js'
+import { systemNetwork } from './system-network.js'
 import { commit, version } from './version.js'
 
 /** Signals that end a command. A verb may handle them itself. */
@@ -105,6 +106,7 @@ function contextOf(flags: GlobalFlagValues, signals: Signals): Context {
     stderr: process.stderr,
     environment,
     clock: systemClock,
+    network: systemNetwork(systemClock),
     signal: signals.signal,
     takeSignals: (handler, options) => signals.take(handler, options),
   }

@@ -4,6 +4,7 @@
  * a stand-in for `process`, and its exit ends its timers, connections and children, as the end of a process would.
  */
 import childProcess from 'node:child_process'
+import dns from 'node:dns/promises'
 import { EventEmitter } from 'node:events'
 import { readFileSync } from 'node:fs'
 import http from 'node:http'
@@ -118,7 +119,13 @@ class Command {
         throw new Error(`"skep ${this.args.join(' ')}" would leave the lab: give it -H or a context`)
       return http.request(options).once('socket', (socket) => this.closeAtExit(socket))
     }
-    const connect = (options: net.NetConnectOpts): net.Socket => this.closeAtExit(net.connect(options))
+    const connect = (options: net.NetConnectOpts): net.Socket =>
+      this.closeAtExit(
+        'port' in options ? connectFrom(this.options.netns, String(options.host), options.port) : net.connect(options),
+      )
+    // A look-up would run in a thread outside the lab, and ask the machine's name servers.
+    const lookup = (name: string): Promise<never> =>
+      Promise.reject(Object.assign(new Error(`getaddrinfo ENOTFOUND ${name}`), { code: 'ENOTFOUND' }))
     const connectTls = ({ host, port, ...options }: tls.ConnectionOptions): net.Socket => {
       const socket = connectFrom(this.options.netns, String(host), Number(port))
       return this.closeAtExit(tls.connect({ ...options, host, socket }))
@@ -135,6 +142,7 @@ class Command {
       return child
     }
     return {
+      'node:dns/promises': { ...dns, lookup },
       'node:http': { ...http, request },
       'node:https': { ...https, request: requestTls },
       'node:net': { ...net, connect, createConnection: connect },

@@ -7,6 +7,7 @@ import { verb } from '../../command.js'
 import { confirm } from '../../stack/consent.js'
 import { followRestore } from '../../stack/follow-restore.js'
 import { escapeInLines } from '../../terminal-text.js'
+import { warnOfUnreachableSites } from '../../unreachable-sites.js'
 import { readGivenPlace, recoveryFileFlags } from './recovery-file.js'
 import { describeFailure, describeKept, describePlan } from './restore-text.js'
 
@@ -47,6 +48,7 @@ export const restore = verb({
     stdout.write(escapeInLines(describeKept(ended, stack)))
     if (ended.Phase !== 'done') throw conflict(describeFailure(ended, stack))
     stdout.write(`Stack ${stack} is restored, and runs as revision ${ended.Revision}.\n`)
+    await warnOfUnreachableSites(context, stack)
     return 0
   },
 })

@@ -12,6 +12,7 @@ import { configText } from '../../stack/config.js'
 import { warnOfFile } from '../../stack/file-warnings.js'
 import type { StackFile } from '../../stack/load.js'
 import { readSettingsOf, readStackFile } from '../../stack/read-file.js'
+import { warnOfUnreachableSites } from '../../unreachable-sites.js'
 
 const composeFile = flag.list(
   'Compose file to use; "-" is standard input (default: the Compose file in the current directory)',
@@ -70,7 +71,10 @@ export const deploy = verb({
       takeover: { quiet: flags.quiet, timeout: flags.timeout },
     })
     if (typeof deployed === 'number') return deployed
-    return followStack(context, deployed, { ...flags, detach: isDetached(flags, givenFlags) })
+    const detach = isDetached(flags, givenFlags)
+    const code = await followStack(context, deployed, { ...flags, detach })
+    if (!detach) await warnOfUnreachableSites(context, stack)
+    return code
   },
 })
 

@@ -14,6 +14,7 @@ import { confirm } from '../../stack/consent.js'
 import { describeRestoredData, followRestore } from '../../stack/follow-restore.js'
 import type { ReviewOptions } from '../../stack/review.js'
 import { escapeInLines } from '../../terminal-text.js'
+import { warnOfUnreachableSites } from '../../unreachable-sites.js'
 
 const keptFor = `up to ${humanDuration(snapshotKeptForMs)}`
 
@@ -51,6 +52,7 @@ export async function rollBackData(
     stdout.write(`Stack ${stack} is rolled back to ${plan.Time}, and runs as revision ${ended.Revision}.\n`)
   stdout.write(describeWayBack(ended, stack))
   if (ended.Phase !== 'done') throw conflict(describeFailure(ended, stack))
+  await warnOfUnreachableSites(context, stack)
   return 0
 }
 

@@ -16,6 +16,7 @@ import { decodeFailure } from '#model/monitoring/failure-json.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { escapeInLines } from '../../terminal-text.js'
+import { findUnreachableSites } from '../../unreachable-sites.js'
 import { openPortsText } from './open-ports.js'
 
 export const doctor = verb({
@@ -23,7 +24,7 @@ export const doctor = verb({
   topLevel: 'doctor',
   summary: 'Find problems with hosts, networking and services',
   details:
-    'Checks the host of the daemon, even if the daemon is not running. On a manager, also checks every node, the tasks and updates of every service, the proxies, DNS names and certificates of HTTP routes, and whether each route and published port answers. Exits with 1 if there is a problem. Warnings do not change the exit code.',
+    "Checks the host of the daemon, even if the daemon is not running. On a manager, also checks every node, the tasks and updates of every service, the proxies, DNS names and certificates of HTTP routes, whether each route and published port answers, and whether a host's firewall closes it. Over ssh or TCP, it also tries the public sites from this computer. Exits with 1 if there is a problem. Warnings do not change the exit code.",
   flags: {
     format: flag.string('Print as "text" or "json"', { default: 'text' }),
     ports: flag.bool('List the open ports of every node instead, and exit with 1 if those of a node are unknown'),
@@ -38,11 +39,19 @@ export const doctor = verb({
       print(ports, openPortsText)
       return ports.Hosts.some(({ Unknown }) => Unknown !== undefined) ? 1 : 0
     }
-    const report = await examine(context)
+    const [ofDaemon, fromHere] = await Promise.all([examine(context), findUnreachableSites(context)])
+    const report = withVisits(ofDaemon, fromHere)
     print(report, doctorText)
     return findingsOf(report).some(({ Level: level }) => level === 'problem') ? 1 : 0
   },
 })
+
+/** The line of routes that work would contradict a site that this computer cannot reach. */
+function withVisits(report: DoctorReport, unreachable: readonly Finding[]): DoctorReport {
+  if (unreachable.length === 0) return report
+  const others = (report.Services ?? []).filter(({ Level, Check }) => Level !== 'ok' || Check !== 'routes')
+  return { ...report, Services: [...others, ...unreachable] }
+}
 
 async function examine(context: Context): Promise<DoctorReport> {
   try {

@@ -62,12 +62,16 @@ export class SwarmClock extends JumpingClock {
   }
 }
 
+/** No name has an address, and no connection leaves the test. */
+export const noNetwork: Context['network'] = { lookUp: async () => [], tryPort: async () => 'unreachable' }
+
 export interface LineOptions {
   host?: string
   stdin?: string
   terminal?: boolean
   environment?: NodeJS.ProcessEnv
   clock?: Clock
+  network?: Context['network']
   takeSignals?: Context['takeSignals']
 }
 
@@ -97,6 +101,7 @@ export async function runLine(
       ...streams,
       environment,
       clock,
+      network: options.network ?? noNetwork,
       signal: new AbortController().signal,
       takeSignals: options.takeSignals ?? (() => ({ [Symbol.dispose]: () => undefined })),
     }),
