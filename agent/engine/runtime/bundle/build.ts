@@ -111,7 +111,7 @@ export function buildBundle(input: BundleInput): OciSpec {
     },
     root: { path: input.rootfs, readonly: hostConfig.ReadonlyRootfs ?? false },
     ...(ownUts && { hostname: input.hostname }),
-    ...(ownUts && config.Domainname && { domainname: config.Domainname }),
+    ...(ownUts && config.Domainname && !maySetDomainname(input) && { domainname: config.Domainname }),
     mounts: mounts({
       hostConfig,
       // A user namespace cannot make device files, so it gets the host's.
@@ -172,13 +172,19 @@ function seccompOf(input: BundleInput, capabilities: readonly string[], privileg
     : customSeccomp(wanted, capabilities, input.host)
 }
 
+/** runc ignores the field `domainname`, so the sysctl is better. But only the host's root may write that. */
+const maySetDomainname = ({ namespaces: { uts, user }, host }: BundleInput): boolean =>
+  uts === 'own' && !user && host.lastGroup === undefined
+
 /** Unprivileged ports and ping only affect the container's own network namespace, so every user may use them. */
 function sysctls(input: BundleInput): Record<string, string> {
   const { network, user } = input.namespaces
   const own = network !== 'host' && !input.hostConfig.Privileged
   // The kernel accepts only groups that the user namespace has.
   const lastGroup = user ? idCount(user.mapping.gids) - 1 : (input.host.lastGroup ?? 2_147_483_647)
+  const { Domainname: domainname } = input.config
   return {
+    ...(domainname && maySetDomainname(input) && { 'kernel.domainname': domainname }),
     ...(own && { 'net.ipv4.ip_unprivileged_port_start': '0', 'net.ipv4.ping_group_range': `0 ${lastGroup}` }),
     ...input.hostConfig.Sysctls,
   }

@@ -94,6 +94,13 @@ function render(asked: {
 }
 
 describe('the runtime bundle matches the transcript', () => {
+  it('sets the domain name by the sysctl, which runc heeds too, unless the container has its own users', () => {
+    const settingsOf = (remapped: boolean) =>
+      render({ config: { Domainname: 'example.test' }, remapped }).match(/"[\w.]*domainname": "example.test"/g)
+    assert.deepEqual(settingsOf(false), ['"kernel.domainname": "example.test"'])
+    assert.deepEqual(settingsOf(true), ['"domainname": "example.test"'])
+  })
+
   for (const file of readdirSync(folder).sort()) {
     it(file, () => {
       const path = join(folder, file)
