@@ -1,6 +1,7 @@
 import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { ProbeHost } from '#model/hosts/unreachable-host.js'
 import type { AskNode } from '#model/questions/question.js'
+import type { AskSites } from '#model/stacks/proof.js'
 import type { HttpSigner } from '#pki/http-authority.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import { autoscaleLoop } from './activities/autoscale/autoscale-loop.js'
@@ -86,6 +87,7 @@ export interface LeaderLoopDeps extends LoopDeps {
   /** The network plugins of this host. */
   networkPlugins?: NetworkPluginCalls | undefined
   acmeNetwork?: AcmeNetwork | undefined
+  askSites?: AskSites | undefined
   git?: GitHost | undefined
   buildLogs?: BuildLogs | undefined
   alertSender?: AlertSender | undefined
@@ -118,8 +120,8 @@ export function leaderLoops({
   ...deps
 }: LeaderLoopDeps): LeaderLoop[] {
   const certificates = { ...deps, log: deps.log.child({ part: 'ca' }) }
-  const orchestration = { ...deps, log: deps.log.child({ part: 'orchestration' }) }
   const waitForNodes = (signal: AbortSignal): Promise<void> => dispatcher.waitForTables(signal)
+  const orchestration = { ...deps, waitForNodes, log: deps.log.child({ part: 'orchestration' }) }
   const acme = { ...deps, waitForNodes, log: deps.log.child({ part: 'acme' }) }
   const askNode: AskNode = (...question) => dispatcher.ask(...question)
   const asking = { ...orchestration, askNode }
@@ -188,7 +190,7 @@ export function leaderLoops({
     scheduleLoop(orchestration),
     balanceLoop(orchestration),
     leftFilesLoop(asking),
-    sleepLoop({ ...asking, waitForNodes }),
+    sleepLoop(asking),
     autoscaleLoop({ ...orchestration, usage }),
     canaryLoop({ ...orchestration, requests: usage.requests }),
     ...(git ? [sourceLoop({ ...deps, git, buildLogs, log: deps.log.child({ part: 'sources' }) })] : []),

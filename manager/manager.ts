@@ -8,6 +8,7 @@ import type { Control } from '#model/control.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { ProbeHost } from '#model/hosts/unreachable-host.js'
+import type { AskSites } from '#model/stacks/proof.js'
 import type { HttpSigner } from '#pki/http-authority.js'
 import type { Client } from '#wire/service-table.js'
 import type { CaMethods } from '#wire/services/ca-service.js'
@@ -53,6 +54,8 @@ export interface ManagerOptions extends Omit<OpenRaftOptions, 'store' | 'release
   /** The network plugins of this host, which a leader asks about networks of the cluster. */
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
+  /** A manager without it says in its verdicts that the sites were not asked. */
+  askSites?: AskSites | undefined
   /** A manager without it follows no repositories. */
   git?: GitHost | undefined
   /** A manager without it sends no alerts. */
@@ -132,8 +135,21 @@ export class Manager implements AsyncDisposable {
     const raft = new RaftGroup(clock)
     const store = new MemoryStore(raft, wireChangeCodec, clock, { beforeCommit })
     const released = scope.use(new ReleasedAddresses(store, clock))
-    const { alertSender, alertHoldMs, git, openCatalog } = options
-    const deps = { identity, store, raft, leadership, clock, rng, ids, log, alertSender, alertHoldMs, openCatalog }
+    const { alertSender, alertHoldMs, git, openCatalog, askSites } = options
+    const deps = {
+      identity,
+      store,
+      raft,
+      leadership,
+      clock,
+      rng,
+      ids,
+      log,
+      alertSender,
+      alertHoldMs,
+      openCatalog,
+      askSites,
+    }
 
     // The other members send messages as soon as this manager joins their group, so the services come first.
     const services = createServices({

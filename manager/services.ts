@@ -5,6 +5,7 @@ import type { Rng } from '#base/rng.js'
 import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { Control } from '#model/control.js'
 import type { ProbeHost } from '#model/hosts/unreachable-host.js'
+import type { AskSites } from '#model/stacks/proof.js'
 import { createJoinToken } from '#pki/join-token.js'
 import { LeaderRouter } from '#wire/forwarding/leader-proxy.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
@@ -56,6 +57,7 @@ export interface ServiceDeps {
   probeHost?: ProbeHost | undefined
   alertSender?: AlertSender | undefined
   openCatalog?: OpenCatalog | undefined
+  askSites?: AskSites | undefined
   usageDirectory?: string | undefined
   clock: Clock
   rng: Rng
@@ -85,7 +87,7 @@ export interface ManagerServices {
 
 /** Creates the services of a manager. Calls that only the leader can answer are forwarded to it. */
 export function createServices(deps: ServiceDeps): ManagerServices {
-  const { identity, store, raft, leadership, clock, rng, ids, log, alertSender, openCatalog } = deps
+  const { identity, store, raft, leadership, clock, rng, ids, log, alertSender, openCatalog, askSites } = deps
   const logBroker = new LogBroker({ store, clock, ids })
   const dispatcher = new Dispatcher({
     store,
@@ -104,7 +106,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
     writes.guard(controlService, (guarded) =>
       controlHandlers(
         createLeaderControl(
-          { store: guarded, clock, ids, membership: raft, alertSender, openCatalog },
+          { store: guarded, clock, ids, membership: raft, alertSender, openCatalog, askSites },
           dispatcher,
           logBroker,
         ),
@@ -172,7 +174,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
 }
 
 function createLeaderControl(
-  deps: Pick<ControlDeps, 'store' | 'clock' | 'ids' | 'membership' | 'alertSender' | 'openCatalog'>,
+  deps: Pick<ControlDeps, 'store' | 'clock' | 'ids' | 'membership' | 'alertSender' | 'openCatalog' | 'askSites'>,
   dispatcher: Dispatcher,
   logBroker: LogBroker,
 ): Control {

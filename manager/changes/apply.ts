@@ -8,6 +8,7 @@ import { findImageChange } from '#model/images/image-change.js'
 import { ClusterWarnings } from '../orchestrator/cluster-warnings.js'
 import type { ChangeDeps } from '../control/deps.js'
 import { volumeRisksOf, volumeWaitsOf } from '../control/volume-warnings.js'
+import { listFailingSites } from '../stacks/fault-origin.js'
 import { recordFollowedCommit } from '../stacks/followed-commit.js'
 import { changeBytesMax } from '../stacks/record.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
@@ -37,7 +38,12 @@ export async function applyChanges(
   alsoWrite?: (tx: WriteTx) => void,
 ): Promise<ApplyResult> {
   checkServiceCount(request.services.length)
-  const deployment = await prepareDeployment(deps, request, actor)
+  // Only a deployment is undone if it fails, so only that needs to know what was wrong before it.
+  const asked = request.rollbackTo === undefined && request.services.length > 0 ? request.stack : undefined
+  const [deployment, failingSites] = await Promise.all([
+    prepareDeployment(deps, request, actor),
+    asked !== undefined ? listFailingSites(deps, deps.store.view(), asked) : undefined,
+  ])
   const planned = planId === undefined ? undefined : await planDeployment(deps, deployment, actor)
   if (planned && planId !== undefined) {
     if (planned.plan.errors.length > 0) return { changes: [], errors: planned.plan.errors }
@@ -46,7 +52,7 @@ export async function applyChanges(
   // Only a client that names the plan has seen that it takes no snapshot.
   const skipsSnapshot = planned?.plan.snapshot?.extent === 'none'
   function* decide(tx: WriteTx): Steps<ApplyResult> {
-    const { bases, ...result } = yield* writeChanges(tx, { ...deployment, skipsSnapshot }, deps, {
+    const { bases, ...result } = yield* writeChanges(tx, { ...deployment, skipsSnapshot, failingSites }, deps, {
       actor,
       nowMs: deps.clock.nowMs(),
     })

@@ -25,6 +25,8 @@ export interface Deployment extends VolumeSurvey {
   portWarnings: ReadonlyMap<string, string[]>
   /** A risky revision starts without a snapshot. */
   skipsSnapshot?: boolean
+  /** The addresses of the stack's sites that have failed just before. Undefined if they were not asked. */
+  failingSites?: readonly string[] | undefined
 }
 
 /** Throws `invalid` for a malformed request. */

@@ -72,6 +72,7 @@ export function* writeChanges(
   origin: Origin,
 ): Steps<Outcome> {
   const { stack, rollbackTo, commit, subject, lifetime } = deployment.request
+  const { failingSites } = deployment
   checkMayDeploy(tx, origin.actor, stack)
   if (stack !== undefined && deployment.request.defaults) turnOnDefaults(tx, stack)
   const rollback =
@@ -110,7 +111,7 @@ export function* writeChanges(
   if (obstacle !== undefined) outcome.errors.unshift(obstacle)
   if (outcome.errors.length > 0) return { ...outcome, ...remarks }
   const revision = yield* recordChanges(tx, origin, {
-    deployment: stack === undefined ? undefined : { stack, commit, subject, rollbackTo, lifetime },
+    deployment: stack === undefined ? undefined : { stack, commit, subject, rollbackTo, lifetime, failingSites },
     rolledBackServices: request.rolledBackServices,
     skipsSnapshot: deployment.skipsSnapshot,
   })

@@ -28,6 +28,7 @@ import { withOutages } from './outages.js'
 import { changeSource, getSource, removeSource, syncSource } from '../sources/requests.js'
 import { describeRevision, describeStack, listStacks } from '../stacks/history.js'
 import { setHold } from '../stacks/holds.js'
+import { judgeStack } from '../stacks/judge.js'
 import { restartLifetime } from '../stacks/lifetime.js'
 import { setMaintenance } from '../stacks/maintenance.js'
 import { resolve } from '../store/resolve.js'
@@ -117,6 +118,7 @@ export function createControl(deps: ControlDeps): Control {
       await confirmSnapshotBefore(deps, stack, number)
       return read(describeRevision(store.view(), stack, number, { nowMs: clock.nowMs(), isHeld }))
     },
+    judgeStack: (stack, isPatient, signal) => judgeStack(deps, stack, { isPatient, signal }),
     listGrants: async (actor) => listGrants(store.view(), actor),
     changeGrants: (change, actor) => store.update((tx) => changeGrants(tx, change, actor, clock.nowMs())),
     setMaintenance: (change, actor = unknownActor) =>

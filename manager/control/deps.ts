@@ -5,6 +5,7 @@ import type { Control } from '#model/control.js'
 import type { AskNode } from '#model/questions/question.js'
 import type { RestoreControl } from '#model/backups/restore-requests.js'
 import type { ForkControl } from '#model/stacks/stack-fork.js'
+import type { AskSites } from '#model/stacks/proof.js'
 import type { AlertSender } from '../monitoring/alerts/notification.js'
 import type { Store } from '../store/store.js'
 
@@ -25,7 +26,7 @@ export interface Secrets {
 }
 
 /** The dependencies of planning and deploying, shared by the control API and the leader's loops. */
-export type ChangeDeps = Pick<ControlDeps, 'store' | 'clock' | 'ids' | 'askNode' | 'images'>
+export type ChangeDeps = Pick<ControlDeps, 'store' | 'clock' | 'ids' | 'askNode' | 'images' | 'askSites'>
 
 export interface ControlDeps {
   store: Store
@@ -37,6 +38,7 @@ export interface ControlDeps {
   askNode: AskNode
   alertSender?: AlertSender | undefined
   openCatalog?: OpenCatalog | undefined
+  askSites?: AskSites | undefined
   /** Which nodes have which images. Just after an election, some nodes have not reported yet. */
   images: { readonly isComplete: boolean; holdersOf(id: string): string[] }
   /** Foretells what changes do, by way of the scheduler. */

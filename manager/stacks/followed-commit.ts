@@ -1,7 +1,7 @@
 import { conflict } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
-import { hasCompleted, type StoredRevision } from '#model/stacks/stack-record.js'
+import { mayReturnTo, type StoredRevision } from '#model/stacks/stack-record.js'
 import { isGitFollower, shortCommit } from '#model/stacks/stack-source.js'
 import { membersOf } from './rules/members.js'
 import { isWatched } from './outcome.js'
@@ -63,7 +63,7 @@ export function recordRollback(tx: WriteTx, stack: string, rollbackTo: number | 
   const { digest, revision } = source.applied
   const revisions = tx.get('stack', stack)?.revisions ?? []
   // A commit without a revision has found the services as an earlier one left them.
-  const own = revision ?? revisions.findLast((one) => isGitFollower(one.actor) && hasCompleted(one))?.number ?? 0
+  const own = revision ?? revisions.findLast((one) => isGitFollower(one.actor) && mayReturnTo(one))?.number ?? 0
   const isFromCommit = (name: string): boolean =>
     entriesOf(tx, stack, 'service', name).findLast(({ action }) => action !== 'unchanged')?.revision === own
   const upToTarget = revisions.filter(({ number }) => number >= own && number <= (rollbackTo ?? 0))

@@ -7,7 +7,8 @@ import type { RevisionChange, RevisionDetails, StackDetails } from '#model/stack
 import { decidesCommit, type StoredRevision } from '#model/stacks/stack-record.js'
 import { expiryOf } from './lifetime.js'
 import { memberKinds, membersOf, stackOf, type MemberKind } from './rules/members.js'
-import { judgeAtAGlance, withVerdict } from './outcome.js'
+import { describeWait } from './judge.js'
+import { judgeAtAGlance, withVerdict } from './revision-verdict.js'
 import { foundRevision, obstacleToHistory } from './record.js'
 import { lastGoodRevision } from './retention.js'
 import { hasDefaults } from './rules/defaults.js'
@@ -19,6 +20,7 @@ import { entriesOf, objectsAt } from './rules/stack-entries.js'
 import { summarizeSource } from './rules/source-summary.js'
 import { routeDifferences } from '#model/services/spec-differences.js'
 import { summarizeCopy } from '#model/stacks/copy-summary.js'
+import { sitesOf } from '#model/stacks/proof.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { listSnapshots } from '../stack-copies/rules/snapshots.js'
@@ -48,8 +50,12 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
   if (last?.outcome === 'running') {
     const verdict = yield* judgeAtAGlance(tx, name, last, nowMs)
     // The store has no message that changes with each task, and no verdict on a history that has not begun.
-    const judged = tx.get('stack', name) ? last : withVerdict(last, verdict, nowMs)
-    revisions[revisions.length - 1] = judged.outcome === 'running' ? { ...judged, message: verdict.message } : judged
+    const { proof: _, ...open } = last
+    const judged = tx.get('stack', name) ? open : withVerdict(last, verdict, nowMs, [])
+    const sites = last.findings ? sitesOf(last.findings) : []
+    const awaited = sites.find(({ State, Cause }) => State === 'fails' || State === 'pending' || Cause)
+    const message = awaited ? describeWait(name, awaited) : verdict.message
+    revisions[revisions.length - 1] = judged.outcome === 'running' ? { ...judged, message } : judged
   }
   const changes = changesByRevision(tx, name)
   const snapshots = new Map(listSnapshots(tx, name).map((one) => [one.beforeRevision, summarizeSnapshot(one)]))
@@ -82,7 +88,7 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     ...(seal && { copy: summarizeCopy(name, seal) }),
     ...(origin && { origin }),
     ...(failedDeployment && { failedDeployment }),
-    revisions: revisions.map(({ isScaling: _, undoesFailure: _own, ...revision }) => {
+    revisions: revisions.map(({ isScaling: _, undoesFailure: _own, faultsBefore: _before, ...revision }) => {
       const summary = summarize(name, changes.get(revision.number)) || 'no changes'
       const { rollbackTo: target } = revision
       const snapshot = snapshots.get(revision.number)

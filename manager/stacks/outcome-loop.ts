@@ -6,14 +6,18 @@ import { hasActivity } from '#model/services/activity.js'
 import type { StoredRevision } from '#model/stacks/stack-record.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { batch } from '../store/batch.js'
+import type { Jobs } from '../store/loop-jobs.js'
 import type { Loop } from '../store/loop-scope.js'
 import { finishSteps, runSteps, type Steps } from '../store/steps.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
-import { isWatched, judge, withVerdict } from './outcome.js'
+import { judge, sitesMaxMs } from './judge.js'
+import { isWatched, judgeServices } from './outcome.js'
 import { burstPauseMs, changeBytesMax } from './record.js'
 import { dropOldRevisions, historyLimitOf } from './retention.js'
+import { withFindings, withVerdict } from './revision-verdict.js'
 import { judgeFirstPull, judgeService } from './service-verdict.js'
+import { SiteWatch, type SiteWatchDeps } from './site-watch.js'
 import type { Verdict } from './task-verdict.js'
 import { LeaderWatch } from './watch.js'
 
@@ -21,8 +25,10 @@ import { LeaderWatch } from './watch.js'
 const lookAfterMinMs = 50
 const lookAfterMaxMs = 2_000
 const tasksPerMs = 5
+/** The sites of this many stacks are asked at once. */
+const askedStacksMax = 16
 
-interface OutcomeDeps extends LoopDeps {
+interface OutcomeDeps extends LoopDeps, Pick<SiteWatchDeps, 'askSites' | 'waitForNodes'> {
   /** Whether a node is still getting the service's image with its registry login. */
   needsLogin(service: Service): boolean
 }
@@ -35,6 +41,8 @@ interface Group {
   hasRevision: boolean
   taskCount: number
   watch: LeaderWatch
+  /** What the sites have answered for the revision with this number. */
+  asked?: { revision: number; sites: SiteWatch }
 }
 
 interface News {
@@ -58,11 +66,19 @@ class Outcomes implements LoopHandler {
   /** The nodes that have become ready since `beganMs`. */
   private readonly readySinceMs = new Map<string, number>()
   private beganMs = 0
+  private readonly asking: Jobs<{ stack: string; sites: SiteWatch }>
 
   constructor(
     private readonly deps: OutcomeDeps,
     private readonly loop: Loop,
-  ) {}
+  ) {
+    this.asking = loop.jobs({
+      atOnce: askedStacksMax,
+      run: ({ sites }, signal) => sites.ask(signal),
+      onFailure: ({ stack }, err) => deps.log.warn('cannot ask the sites for a verdict', { stack, err }),
+      onEnd: ({ stack }) => this.due.add(stack),
+    })
+  }
 
   reset(tx: ReadTx): void {
     this.groups.clear()
@@ -148,6 +164,7 @@ class Outcomes implements LoopHandler {
     this.groups.delete(key)
     this.held.delete(key)
     this.loop.cancelTimer(key)
+    this.asking.cancel(key)
   }
 
   private lookSoon(key: string): void {
@@ -188,13 +205,27 @@ class Outcomes implements LoopHandler {
     const { revisions = [], openUntilMs = 0 } = tx.get('stack', key) ?? {}
     const last = revisions.at(-1)
     if (last && isWatched(last)) {
-      const verdict = yield* judge(tx, key, last, verdictOf)
-      const judged = withVerdict(last, verdict, nowMs)
+      if (group.asked?.revision !== last.number)
+        group.asked = { revision: last.number, sites: new SiteWatch(this.deps, key) }
+      const { sites } = group.asked
+      const ofServices = yield* judgeServices(tx, key, last, watch, verdictOf)
+      const look = {
+        stack: key,
+        watch,
+        sites,
+        patienceMs: sitesMaxMs,
+        revision: last.number,
+        before: last.faultsBefore,
+      }
+      const verdict = judge(tx, ofServices, look)
+      if (sites.isDue) this.asking.start(key, { stack: key, sites })
       // Further requests may still join the revision.
       const mayGrow = verdict.outcome === 'completed' && openUntilMs > 0
       const openForMs = mayGrow ? burstPauseMs - watch.ageMs(openUntilMs - burstPauseMs) : 0
       if (openForMs > 0) watch.lookAgainIn(openForMs)
-      else if (judged !== last) news.revision = judged
+      const judged =
+        openForMs > 0 ? withFindings(last, verdict) : withVerdict(last, verdict, nowMs, revisions.slice(0, -1))
+      if (judged !== last) news.revision = judged
     }
     if (this.groups.get(key) !== group) return news
     group.taskCount = taskCount

@@ -12,7 +12,8 @@ import { changesOnlyReplicas, writeEntries, type ServiceChange } from './entries
 import { adoptsChanges, unfollowIfRemoved } from './followed-commit.js'
 import { hasDefaults } from './rules/defaults.js'
 import { isSameRevision, memberKinds, membersOf, stackOf } from './rules/members.js'
-import { isWatched, judgeAtAGlance, withVerdict } from './outcome.js'
+import { findFaultsBefore } from './fault-origin.js'
+import { closeRevision } from './revision-verdict.js'
 import { dropFormerSnapshots, isRemoved, keepIfRemoved } from './removal.js'
 import { dropOldRevisions, removeStack } from './retention.js'
 import { endDefaultsIfRemoved } from './rules/defaults.js'
@@ -46,6 +47,8 @@ export interface StackDeployment {
   subject?: string | undefined
   rollbackTo: number | undefined
   lifetime: Lifetime | undefined
+  /** The addresses of its sites that have failed just before. Undefined if they were not asked. */
+  failingSites?: readonly string[] | undefined
 }
 
 /** Facts about a request that its writes to the store do not show. */
@@ -200,12 +203,13 @@ function* recordStack(
   const last = revisions.pop()
   const isScaling = isUnchanged || (!deployment && !touched.hasNewContent && changed.every(changesOnlyReplicas))
   if (last && joins) {
-    const { hasWorked: _, undoesFailure: wasUndone, ...joined } = last
+    const { hasWorked: _, hasRun: _run, proof: _proof, undoesFailure: wasUndone, ...joined } = last
     const isUndone = undoesFailure && wasUndone && { undoesFailure }
     revisions.push({ ...joined, isScaling: isScaling && last.isScaling === true, ...isUndone })
   } else {
     if (last) revisions.push(yield* closeRevision(tx.base, name, last, nowMs))
-    const { commit, rollbackTo } = deployment ?? {}
+    const { commit, rollbackTo, failingSites } = deployment ?? {}
+    const faultsBefore = yield* findFaultsBefore(tx.base, name, nowMs, failingSites)
     const subject = isGitFollower(actor) ? sourceOf(tx, name)?.head?.subject : deployment?.subject
     revisions.push({
       number: (last?.number ?? removedRevision ?? 0) + 1,
@@ -219,6 +223,7 @@ function* recordStack(
       message: '',
       isScaling,
       ...(undoesFailure && { undoesFailure }),
+      ...(faultsBefore && { faultsBefore }),
     })
   }
   const { number } = must(revisions.at(-1), 'a revision was just added')
@@ -255,15 +260,4 @@ function* beginHistory(tx: WriteTx, stack: string): Steps<StoredRevision[]> {
   const changed = services.map((after) => ({ name: after.spec.name, before: undefined, after }))
   yield* writeEntries(tx, tx.base, { stack, revision: 1, changed, isWhole: true })
   return [foundRevision(services)]
-}
-
-/** Gives a revision its verdict, if it has none when the next one comes. */
-function* closeRevision(before: ReadTx, stack: string, last: StoredRevision, nowMs: number): Steps<StoredRevision> {
-  if (!isWatched(last)) return last
-  const verdict = yield* judgeAtAGlance(before, stack, last, nowMs)
-  const judged = withVerdict(last, verdict, nowMs)
-  if (judged.outcome !== 'running') return judged
-  // The next revision leaves no time to watch tasks that have just started. A rollback may lead back to them.
-  const worked = verdict.isUp && { hasWorked: true }
-  return { ...last, outcome: 'superseded', message: verdict.message, endedAtMs: nowMs, ...worked }
 }

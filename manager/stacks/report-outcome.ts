@@ -59,7 +59,7 @@ export function advanceReport(tx: WriteTx & { nowMs: number }, report: Deploymen
     stayed.length > 0 && `The changes to ${listSome(stayed, namedMax)} ${isOvertaken ? 'were' : 'are'} still in place.`,
     own?.whyNotRolledBack,
     !isOvertaken && describeAftermath(tx, report.stack, own?.actor.kind === 'follower'),
-    own?.hasWorked && 'Its tasks run nevertheless.',
+    (own?.hasWorked || own?.hasRun) && 'Its tasks run nevertheless.',
     isOvertaken && overtaken,
   )
   return endReport(report, isUndone && stayed.length === 0 ? 'rolled_back' : 'failed', reason, nowMs)

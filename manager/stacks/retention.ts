@@ -1,5 +1,5 @@
 import { defaults } from '#model/defaults.js'
-import { hasCompleted, isWorkingDeployment, type Stack, type StoredRevision } from '#model/stacks/stack-record.js'
+import { mayReturnTo, isWorkingDeployment, type Stack, type StoredRevision } from '#model/stacks/stack-record.js'
 import type { StackSource } from '#model/stacks/stack-source.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { isUnschedulable } from '#model/monitoring/failure.js'
@@ -15,7 +15,7 @@ export function historyLimitOf(tx: ReadTx): number {
 }
 
 /**
- * Where a rollback leads by default: the last version that has completed, before the newest one. A version is a revision with
+ * Where a rollback leads by default: the last version that has worked or was no worse, before the newest one. A version is a revision with
  * the scalings that have followed it, of which the first that has completed counts.
  */
 export function lastGoodRevision(revisions: readonly StoredRevision[]): StoredRevision | undefined {
@@ -24,12 +24,12 @@ export function lastGoodRevision(revisions: readonly StoredRevision[]): StoredRe
     if (!revision.isScaling || versions.length === 0) versions.push([])
     versions.at(-1)?.push(revision)
   }
-  const good = versions.slice(0, -1).findLast((version) => version.some(hasCompleted)) ?? revisions.slice(0, -1)
+  const good = versions.slice(0, -1).findLast((version) => version.some(mayReturnTo)) ?? revisions.slice(0, -1)
   // One service that never found a node must not keep a user from the only revision that there is to go back to.
   const [first] = revisions
   const hadNoChance = first && (first.outcome === 'superseded' || isUnschedulable(failureOfRevision(first)))
   const only = revisions.length === 2 && hadNoChance ? first : undefined
-  return good.find(hasCompleted) ?? only
+  return good.find(mayReturnTo) ?? only
 }
 
 /**

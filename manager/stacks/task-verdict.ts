@@ -114,20 +114,20 @@ function describePausedNodes(tx: ReadTx, service: Service): string {
 }
 
 /** A period of 0 holds only for a rollout. Without one, no new task would be watched at all. */
-function watchedMsOf({ spec, updateStatus }: Service): number {
+export function watchedMsOf({ spec, updateStatus }: Service): number {
   const monitorMs = monitorMsOf(updateStatus?.state === UpdateState.rollbackCompleted ? spec.rollback : spec.update)
   return updateStatus ? monitorMs : monitorMs || defaultMonitorMs
 }
 
 /** Whether the task has replaced the last of many failed ones. */
-function followsCrashes(task: Task, failed: readonly Task[]): boolean {
+export function followsCrashes(task: Task, failed: readonly Task[]): boolean {
   const last = failed.at(-1)?.status
   return (
     failed.length >= limits.failuresMin && Math.abs(task.meta.createdAtMs - (last?.appliedAtMs ?? 0)) < steadyAfterMs
   )
 }
 
-function hasLasted(tx: ReadTx, task: Task, durationMs: number, watch: Watch): boolean {
+export function hasLasted(tx: ReadTx, task: Task, durationMs: number, watch: Watch): boolean {
   const node = tx.get('node', task.nodeId)
   // The daemon of a node may take minutes to restart. Its tasks have run until it stopped.
   if (node?.status.state === NodeState.disconnected)

@@ -17,6 +17,7 @@ import {
 } from '#model/stacks/stack-maintenance.js'
 import { shippingFeature } from '#model/images/shipped-image.js'
 import { stackBackupsSince } from '#model/backups/stack-backup.js'
+import { proofsSince, type StackVerdictJson } from '#model/stacks/proof.js'
 import type { Client } from './client.js'
 import type { CallOptions } from './http.js'
 import type { Changes } from './plans.js'
@@ -36,6 +37,18 @@ export class StacksClient {
 
   async revision(name: string, number: number): Promise<RevisionDetailsJson> {
     return this.get(name, `/revisions/${parseRevision(String(number))}`)
+  }
+
+  /**
+   * Has the leader judge whether the stack works now. With `isPatient`, tasks and sites get the time that they have in a
+   * deployment. Needs skep 0.6.0 or later on the leader.
+   */
+  verdict(name: string, { isPatient = false }: { isPatient?: boolean } = {}): Promise<StackVerdictJson> {
+    return this.client
+      .json<StackVerdictJson>('GET', `/skep/v1/stacks/${encodeURIComponent(name)}/verdict`, {
+        query: { wait: isPatient },
+      })
+      .catch(explainMissing('cannot judge a stack', proofsSince))
   }
 
   /** The request to plan or apply a rollback. Without `to`, it leads to the last earlier revision that has worked. */

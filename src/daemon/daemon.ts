@@ -231,6 +231,7 @@ export async function startDaemon(
       ...(rootless && parts.outside && { outside: { interfaces: rootless.interfaces, network: parts.outside } }),
       hostPorts: hostPorts(),
       acmeNetwork: hostAcmeNetwork(proxySettings(config, process.env)),
+      askSites: (judged, signal) => sites.checkForVerdict(judged, signal),
       git,
       openCatalog,
       alertSender: scope.use(new HostAlertSender(proxySettings(config, process.env))),
@@ -241,6 +242,7 @@ export async function startDaemon(
       ids,
       log: log.child({ part: 'swarm' }),
     })
+    const sites: Sites = new Sites({ config, parts, swarm, proxy: agent.proxy, clock, ids })
     await moments.recover()
     const backups = await openBackups({ parts, agent, moments, swarm, config, restic, engineId: id, ids, clock, log })
     scope.use(backups.staged)
@@ -401,7 +403,6 @@ export async function startDaemon(
     })
     migration.recover()
     const tls = await tlsFiles(config)
-    const sites = new Sites({ config, parts, swarm, proxy: agent.proxy, clock, ids })
     agent.answers.set(questions.containerPort, (query) => sites.askContainer(query))
     const doctor = new Doctor({
       sites,

@@ -1,4 +1,5 @@
 import type { RestoreControl } from './backups/restore-requests.js'
+import type { StackVerdict } from './stacks/proof.js'
 import type { Actor } from './access/actor.js'
 import type { AlertChannelSpec, AlertOverview } from './monitoring/alert.js'
 import type { ApplyResult, ChangePlan, ChangeRequest } from './stacks/change-plan.js'
@@ -103,6 +104,8 @@ export interface Control extends RestoreControl, ForkControl {
   listStacks(): Promise<StackDetails[]>
   getStack(name: string): Promise<StackDetails>
   getRevision(stack: string, number: number): Promise<RevisionDetails>
+  /** Whether the stack works now. With `isPatient`, tasks and sites get the time that they have in a deployment. */
+  judgeStack(stack: string, isPatient: boolean, signal: AbortSignal): Promise<StackVerdict>
   listGrants(actor?: Actor): Promise<StackGrants[]>
   changeGrants(change: GrantChange, actor?: Actor): Promise<void>
   /** Without a reason, it ends the hold. */

@@ -21,6 +21,7 @@ import type { DataKeys } from '#manager/trust/keys/data-key-file.js'
 import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import { NodeRole } from '#model/node.js'
 import { swarmSubject } from '#model/monitoring/problem.js'
+import type { AskSites } from '#model/stacks/proof.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import type { ManagerDisk } from './manager-disk.js'
 import { NoLeaderAlert } from './no-leader-alert.js'
@@ -52,6 +53,7 @@ export interface ManagerRoleDeps {
   onRemovedBy?: (manager: Member) => void
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
+  askSites?: AskSites | undefined
   git?: GitHost | undefined
   alertSender?: AlertSender | undefined
   openCatalog?: OpenCatalog | undefined
@@ -245,6 +247,7 @@ export async function managerOptions(
     identity,
     networkPlugins,
     acmeNetwork,
+    askSites,
     git,
     openCatalog,
     alertSender,
@@ -278,6 +281,7 @@ export async function managerOptions(
     ...(keys && { seal: { keys, follow, renewed: (keyId) => lock.renewed(keyId) } }),
     ...(networkPlugins && { networkPlugins }),
     acmeNetwork,
+    askSites,
     git,
     openCatalog,
     alertSender,

@@ -22,6 +22,7 @@ import { defaults } from '#model/defaults.js'
 import { NodeRole, type Node } from '#model/node.js'
 import { Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import type { AskSites } from '#model/stacks/proof.js'
 import { keyDigestOf } from '#pki/return-proof.js'
 import type { DateFault } from '#wire/grpc/date-faults.js'
 import { agentLimits, ConnectionPool } from '#wire/grpc/grpc-client.js'
@@ -66,6 +67,7 @@ interface SwarmMembershipDeps {
   onCopy: (reason: string) => void
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
+  askSites?: AskSites | undefined
   git?: GitHost | undefined
   alertSender?: AlertSender | undefined
   openCatalog?: OpenCatalog | undefined
@@ -232,6 +234,7 @@ export class SwarmMembership {
       },
       ...(deps.networkPlugins && { networkPlugins: deps.networkPlugins }),
       acmeNetwork: deps.acmeNetwork,
+      askSites: deps.askSites,
       git: deps.git,
       openCatalog: deps.openCatalog,
       alertSender: deps.alertSender,

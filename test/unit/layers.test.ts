@@ -340,6 +340,19 @@ function pathOf(file: string, target: string): string | undefined {
 describe('the layers', () => {
   const files = ['src', 'agent', 'manager'].flatMap((folder) => [...sources(folder)])
 
+  it('leave the proof that a stack works to the judge, and the success of a revision to the file that needs that proof', () => {
+    const having = (pattern: RegExp, among = files): string[] =>
+      among.filter((file) => pattern.test(readFileSync(join(root, file), 'utf8')))
+    assert.deepEqual(having(/\bas (Proof|StackVerdict|Judgement)\b/), ['manager/stacks/judge.ts'])
+    const withRevisions = having(
+      /\bStoredRevision\b|\brevisions\b/,
+      files.filter((file) => file.startsWith('manager/')),
+    )
+    assert.deepEqual(having(/\bhasWorked: (?!_)|\boutcome: 'completed'/, withRevisions), [
+      'manager/stacks/revision-verdict.ts',
+    ])
+  })
+
   it('contain every source file', () => {
     assert.deepEqual(
       files.filter((file) => layerOf(file) === undefined),

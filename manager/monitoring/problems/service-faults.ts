@@ -14,7 +14,7 @@ import { limited, settingWarnings } from '#model/settings/warnings.js'
 import { describeChoices, describeLeftServices, encodeFailedDeployment } from '#model/stacks/failed-deployment.js'
 import { describeCommit } from '#model/stacks/source-text.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import type { Stack } from '#model/stacks/stack-record.js'
+import { hasOwnFault, type Stack } from '#model/stacks/stack-record.js'
 import { isGitFollower } from '#model/stacks/stack-source.js'
 import { isWanted, type Task } from '#model/task.js'
 import {
@@ -101,7 +101,7 @@ export function deploymentFault(tx: ReadTx, stack: Stack, nowMs: number): Fault 
 function newestRevisionFault(tx: ReadTx, { id, revisions }: Stack, nowMs: number, isUndone = false): Fault | undefined {
   const last = revisions.at(-1)
   const isRolledBack = last?.outcome === 'rolled_back' && nowMs - (last.endedAtMs ?? 0) < rollbackShownMs
-  if ((last?.outcome !== 'failed' && !isRolledBack) || last.hasWorked) return undefined
+  if (!last || !(hasOwnFault(last) || isRolledBack)) return undefined
   // Deploying the earlier file again adds no revision, but clears the status of the update.
   if (
     isRolledBack &&

@@ -2,7 +2,7 @@
 import { conflict, notFound } from '#base/errors.js'
 import { isUndoActor } from '#model/access/actor.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
-import { hasCompleted, type StoredRevision } from '#model/stacks/stack-record.js'
+import { mayReturnTo, type StoredRevision } from '#model/stacks/stack-record.js'
 import type { ReadTx } from '../../store/store.js'
 import { listSnapshots } from './snapshots.js'
 
@@ -15,7 +15,7 @@ const listRevisionSnapshots = (tx: ReadTx, stack: string): StackSnapshot[] =>
 const findSnapshotBefore = (tx: ReadTx, stack: string, revision: number): StackSnapshot | undefined =>
   listRevisionSnapshots(tx, stack).findLast(({ beforeRevision }) => beforeRevision === revision)
 
-const hasFailed = (revision: StoredRevision): boolean => revision.outcome !== 'running' && !hasCompleted(revision)
+const hasFailed = (revision: StoredRevision): boolean => revision.outcome !== 'running' && !mayReturnTo(revision)
 
 /**
  * The numbers of the revisions that a rollback without `--to` takes back, the oldest first. That is the newest version, or

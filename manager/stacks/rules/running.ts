@@ -4,7 +4,7 @@ import { deploysNewImages, followedTagOf, isImageFollower, withImage } from '#mo
 import { isSameImageName, pinnedIdsOf } from '#model/images/pinned-image.js'
 import { isJobMode, type ServiceSpec } from '#model/service.js'
 import type { RunningCommit, ServiceDifference } from '#model/stacks/running-commit.js'
-import { hasCompleted, type StackEntry, type StoredRevision } from '#model/stacks/stack-record.js'
+import { mayReturnTo, type StackEntry, type StoredRevision } from '#model/stacks/stack-record.js'
 import { buildInputsLabel, isGitFollower, type StackSource } from '#model/stacks/stack-source.js'
 import { isSameRevision, membersOf, toComparable } from './members.js'
 import { isFromStackFile } from './file-objects.js'
@@ -62,7 +62,7 @@ export function findBase(
     if (revision.number > newest) continue
     newest = revision.rollbackTo ?? newest
     // The changes of a superseded revision run once a later revision has worked.
-    if (hasCompleted(revision) || (revision.outcome === 'superseded' && line.length > 0)) line.push(revision)
+    if (mayReturnTo(revision) || (revision.outcome === 'superseded' && line.length > 0)) line.push(revision)
   }
   const isWhole = ({ cause, actor }: StoredRevision): boolean =>
     cause === 'found' || (cause === 'deploy' && !isImageFollower(actor))

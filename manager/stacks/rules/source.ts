@@ -1,5 +1,5 @@
 import { isImageFollower } from '#model/images/followed-image.js'
-import type { StoredRevision } from '#model/stacks/stack-record.js'
+import { hasOwnFault, mayReturnTo, type StoredRevision } from '#model/stacks/stack-record.js'
 import type { SourceState, StackSource } from '#model/stacks/stack-source.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -19,9 +19,7 @@ export function sourceOf(tx: ReadTx, stack: string): StackSource | undefined {
 export function findDecidingRevision(tx: ReadTx, { id, applied }: StackSource): StoredRevision | undefined {
   const revisions = tx.get('stack', id)?.revisions ?? []
   const at = revisions.findIndex(({ number }) => number === applied?.revision)
-  return at < 0
-    ? undefined
-    : revisions.slice(at).find(({ outcome, hasWorked }) => outcome !== 'superseded' || hasWorked)
+  return at < 0 ? undefined : revisions.slice(at).find((one) => one.outcome !== 'superseded' || mayReturnTo(one))
 }
 
 /** Returns the state of the last followed change that was applied to the services. */
@@ -36,7 +34,7 @@ export function judgeApplied(
   if (!own) return 'up to date'
   if (own.outcome === 'rolled_back') return 'rolled back'
   if (own.outcome === 'running') return 'deploying'
-  return own.outcome === 'failed' && !own.hasWorked ? 'failed' : 'up to date'
+  return hasOwnFault(own) ? 'failed' : 'up to date'
 }
 
 /** `failedDigests`, and the digest of the last change if that has failed too. */

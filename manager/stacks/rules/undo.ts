@@ -1,7 +1,7 @@
 /* Decides which revisions the leader rolls back by itself, and to which revision. */
 import { isUndoActor } from '#model/access/actor.js'
 import { UpdateState } from '#model/service.js'
-import { hasCompleted, type Stack, type StoredRevision } from '#model/stacks/stack-record.js'
+import { mayReturnTo, type Stack, type StoredRevision } from '#model/stacks/stack-record.js'
 import { membersOf } from './members.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -14,7 +14,7 @@ export interface FailedRevision {
 }
 
 /** True for a revision that following has made, or that a person has deployed to a stack with the defaults, except a scaling. */
-function isUndoneOnFailure({ actor, undoesFailure, isScaling }: StoredRevision): boolean {
+export function isUndoneOnFailure({ actor, undoesFailure, isScaling }: StoredRevision): boolean {
   return actor.kind === 'follower' ? !isUndoActor(actor) : undoesFailure === true && !isScaling
 }
 
@@ -22,11 +22,11 @@ function isUndoneOnFailure({ actor, undoesFailure, isScaling }: StoredRevision):
 export function findFailedRevision({ id, revisions }: Pick<Stack, 'id' | 'revisions'>): FailedRevision | undefined {
   const last = revisions.at(-1)
   if (!last || !isUndoneOnFailure(last)) return undefined
-  if (last.hasWorked || (last.outcome !== 'failed' && last.outcome !== 'rolled_back')) return undefined
+  if (mayReturnTo(last) || (last.outcome !== 'failed' && last.outcome !== 'rolled_back')) return undefined
   // Following never undoes what a person has done, and nothing leads back to a version that a rollback has left.
   const isKept = ({ actor, cause }: StoredRevision): boolean =>
     last.actor.kind === 'follower' ? actor.kind !== 'follower' : cause === 'rollback'
-  const target = revisions.findLast((one) => hasCompleted(one) || isKept(one))
+  const target = revisions.findLast((one) => mayReturnTo(one) || isKept(one))
   return { stack: id, number: last.number, target: target?.number }
 }
 

@@ -5,7 +5,7 @@ import { nodeName, type Node } from '#model/node.js'
 import { ask, canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { HeldStackVolume, StackDataJson } from '#model/stacks/project-paths.js'
-import { hasCompleted } from '#model/stacks/stack-record.js'
+import { mayReturnTo } from '#model/stacks/stack-record.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { listPastMounts } from '../../data/rules/past-mounts.js'
 import type { CopiesDeps } from './list-copies.js'
@@ -53,7 +53,7 @@ export async function listStackData(deps: CopiesDeps, stack: string, signal: Abo
       Mount: mountSpec.toJson(mount) as Mount,
       ...(written !== undefined && { Path: written }),
     })),
-    ...(tx.get('stack', stack)?.revisions.some(hasCompleted) === false && { HasNeverWorked: true }),
+    ...(tx.get('stack', stack)?.revisions.some(mayReturnTo) === false && { HasNeverWorked: true }),
     Unasked: nodes.filter(({ id }) => !answers.has(id)).map(nodeName),
   }
 }

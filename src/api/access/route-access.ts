@@ -72,6 +72,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /images/:name/json': { role: 'viewer', check: 'image' },
   'GET /skep/v1/stacks/:name': { role: 'viewer', check: 'stack' },
   'GET /skep/v1/stacks/:name/revisions/:number': { role: 'viewer', check: 'stack' },
+  'GET /skep/v1/stacks/:name/verdict': { role: 'viewer', check: 'stack' },
   'GET /skep/v1/stacks/:name/backup/contents': { role: 'viewer', check: 'stack' },
   'GET /skep/v1/stacks/:name/backup/files': { role: 'deployer', check: 'stack' },
   'GET /skep/v1/stacks/:name/backup/archive': { role: 'deployer', check: 'stack' },

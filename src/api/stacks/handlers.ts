@@ -1,5 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { encodeRevisionDetails, encodeStack } from '#model/stacks/stack-history.js'
+import { encodeStackVerdict } from '#model/stacks/proof.js'
 import { filterRevision, filterStack, filterStacks } from '../access/filters/services.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
@@ -31,10 +32,17 @@ export function stackRoutes(deps: Pick<ApiDeps, 'swarm' | 'access' | 'clock' | '
     exchange.json(200, exchange.filter(encodeRevisionDetails(details), filterRevision))
   }
 
+  const verdict: Handler = async (exchange) => {
+    const isPatient = exchange.query.flag('wait', false)
+    const judged = await swarm.control().judgeStack(exchange.param('name'), isPatient, exchange.signal)
+    exchange.json(200, exchange.filter(encodeStackVerdict(judged), filterRevision))
+  }
+
   return [
     { method: 'GET', path: '/skep/v1/stacks', handle: list },
     { method: 'GET', path: '/skep/v1/stacks/:name', handle: inspect },
     { method: 'GET', path: '/skep/v1/stacks/:name/revisions/:number', handle: revision },
+    { method: 'GET', path: '/skep/v1/stacks/:name/verdict', handle: verdict },
     ...sourceRoutes({ swarm, clock }),
     volumeRemovalRoute({ swarm, access, clock }),
     purgeRoute({ swarm, clock }),

@@ -2,6 +2,7 @@ import { constants } from 'node:os'
 import { kindOf } from '#base/errors.js'
 import { goDuration } from '#base/human-duration.js'
 import { describeRevisionMessage } from '#model/monitoring/failure-of-json.js'
+import { describeFaultOrigin } from '#model/stacks/proof.js'
 import type { Context } from '../context.js'
 import { errorText, ExitError } from '../errors.js'
 import { escapeInLines } from '../terminal-text.js'
@@ -24,6 +25,8 @@ export interface WaitOptions extends Omit<WaitFlags, 'detach'>, Partial<FollowOp
   revision?: { stack: string; number: number }
   /** The caller undoes the changes unless they complete. */
   isUndone?: boolean
+  /** A revision that has failed although its tasks have run ends the wait without an error, because the caller reports it. */
+  acceptsRun?: boolean
 }
 
 /**
@@ -36,7 +39,7 @@ export async function followChanges(
   changes: readonly FollowedChange[],
   options: WaitOptions,
 ): Promise<void> {
-  if (changes.length === 0) return
+  if (changes.length === 0 && !options.revision) return
   const wait = new Wait(context, changes, options)
   let stop = (_code: number): void => undefined
   const stopped = new Promise<number>((resolve) => (stop = resolve))
@@ -133,7 +136,7 @@ class Wait {
   }
 
   private showCount(): void {
-    if (!this.isSummary || this.isEnded) return
+    if (!this.isSummary || this.isEnded || this.followers.length === 0) return
     const done = this.followers.filter(({ result }) => result && result.failure === undefined).length
     this.lines.show({ id: 'overall progress', text: `${done} out of ${this.followers.length} services` })
   }
@@ -150,7 +153,8 @@ class Wait {
     })
     const { Outcome: outcome } = read
     // A daemon of 0.3.0 lets a revision fail at the second crash, and complete later.
-    const isVerdict = this.followers.some(({ hasVerdicts }) => hasVerdicts)
+    const isVerdict = this.followers.length === 0 || this.followers.some(({ hasVerdicts }) => hasVerdicts)
+    if (this.options.acceptsRun && outcome === 'failed' && 'HasRun' in read) return true
     if (outcome === 'completed' || (!isVerdict && (outcome === 'running' || outcome === 'failed'))) return true
     if (outcome === 'running') {
       this.showRevisionWait(read.Message)
@@ -160,7 +164,12 @@ class Wait {
       outcome
     ]
     const cause = outcome === 'superseded' ? '' : ` ${describeRevisionMessage(read)}`
-    this.failures.push(`Revision ${number} of ${stack} ${what}.${cause}`, `See \`skep stack history ${stack}\`.`)
+    const origin =
+      'FaultOrigin' in read && read.FaultOrigin === 'earlier' ? ` ${describeFaultOrigin(read.FaultOrigin)}` : ''
+    this.failures.push(
+      `Revision ${number} of ${stack} ${what}.${cause}${origin}`,
+      `See \`skep stack history ${stack}\`.`,
+    )
     return true
   }
 

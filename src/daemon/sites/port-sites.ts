@@ -9,7 +9,7 @@ import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
 import { admitsClient, isOpenAt, portName } from '#model/networks/port-access.js'
 import type { PortConfig, Service } from '#model/service.js'
 import { maySleep } from '#model/services/sleep.js'
-import { fails, judgeReply } from './verdicts.js'
+import { failsAtHost, judgeReply } from './verdicts.js'
 import { groupPorts, isOftenUnused } from './port-kinds.js'
 import {
   askTasks,
@@ -49,7 +49,7 @@ async function checkPort(deps: PortCheckDeps, service: Service, port: PortConfig
   const { publishMode, publishedPort, targetPort, access } = port
   const { labels } = service.spec
   // The connection would reach the program that has taken the port.
-  if (deps.refusedPorts.includes(portName(port))) return fails(`${hostname()} cannot open the port`)
+  if (deps.refusedPorts.includes(portName(port))) return failsAtHost(`${hostname()} cannot open the port`)
   if (`${proxyProtocolLabelPrefix}${publishedPort}` in labels) return askTasks(deps, service, { port: targetPort })
   const isRouted = httpRoutesOf(labels).some((route) => route.port === targetPort && !route.usesHttp2 && !route.usesTls)
   const request = requestFor(port, isRouted)

@@ -15,7 +15,7 @@ import type { Service } from '#model/service.js'
 import { maySleep } from '#model/services/sleep.js'
 import { findRoute } from '../http/route-checks.js'
 import { portsOf, visitPort, type Site, type VisitDeps } from '../http/visit.js'
-import { fails, judgeReply, unchecked } from './verdicts.js'
+import { fails, failsAtHost, judgeReply, unchecked } from './verdicts.js'
 import {
   askTasks,
   describeService,
@@ -33,6 +33,8 @@ export interface RouteCheckDeps extends ServiceCheckDeps, VisitDeps {
 }
 
 const loopback = '127.0.0.1'
+
+const lacksCertificate = (detail: string): SiteVerdict => ({ ...fails(detail), Cause: 'certificate' })
 
 /** The routes are asked at this node's proxy, so the answer depends on no name server. Doctor follows the names. */
 export function listRouteChecks(deps: RouteCheckDeps, isSelected: (service: Service) => boolean): SiteCheck[] {
@@ -61,7 +63,7 @@ async function checkRoute(
   if (status?.Error !== undefined) return fails('its route is not served')
   if (!leadsTo(site, firstPathOf(site.route))) return unchecked(`${site.name} has a route of its own`)
   const [ofProxy, ofTasks] = await Promise.all([checkProxy(deps, site, status), checkTasks(deps, site, status)])
-  return ofTasks.State === 'fails' && ofProxy?.State !== 'fails' ? ofTasks : (ofProxy ?? ofTasks)
+  return ofTasks.State === 'fails' && ofProxy?.Cause !== 'host' ? ofTasks : (ofProxy ?? ofTasks)
 }
 
 /** A request must never reach another route, whose service may sleep or belong to somebody else. */
@@ -75,19 +77,21 @@ async function checkProxy(
 ): Promise<SiteVerdict | undefined> {
   const { view, proxy, clock, signal } = deps
   const port = portsOf(deps, view, site).own
-  if (!proxy.ports.includes(port)) return fails(`the proxy on ${hostname()} does not listen`)
+  if (!proxy.ports.includes(port)) return failsAtHost(`the proxy on ${hostname()} does not listen`)
   const { proxyProtocolSources, trustedProxies } = httpSettingsIn(view)
   if (proxyProtocolSources.some((subnet) => containsAddress(parseSubnet(subnet), loopback))) return undefined
   const visit = await visitPort(deps, view, site, { address: loopback, port }, signal)
-  if (visit.kind !== 'reached') return fails(`the proxy on ${hostname()} fails`)
+  if (visit.kind !== 'reached') return failsAtHost(`the proxy on ${hostname()} fails`)
   // Visitors who come through a trusted proxy see its certificate.
   if (!visit.certificate || trustedProxies.length > 0) return undefined
   const own = status?.Certificates.find(({ Name }) => Name === site.route.name)
   if (isFor(visit.certificate, site.name))
     return own?.State === 'expired' || Date.parse(visit.certificate.validTo) < clock.nowMs()
-      ? fails('its certificate has expired')
+      ? lacksCertificate('its certificate has expired')
       : undefined
-  return own?.Error === undefined ? { State: 'pending', Detail: 'no certificate yet' } : fails('it has no certificate')
+  return own?.Error === undefined
+    ? { State: 'pending', Detail: 'no certificate yet' }
+    : lacksCertificate('it has no certificate')
 }
 
 /** A node serves one certificate for all addresses, so any will do for those. */
@@ -116,7 +120,7 @@ async function checkTasks(
     askPort(deps, open, visitorRequestOf(route), (path) => leadsTo(site, path)),
     findBadReplica(deps, service, direct),
   ])
-  if (reply.result === 'refused' || reply.result === 'accepted') return fails(`the proxy on ${hostname()} fails`)
+  if (reply.result === 'refused' || reply.result === 'accepted') return failsAtHost(`the proxy on ${hostname()} fails`)
   if (ofReplica) return ofReplica
   const verdict = judgeReply(reply, hasExpectedErrors(service.spec.labels))
   if (verdict.State !== 'fails' || ![undefined, 502, 503].includes(reply.status)) return verdict

@@ -62,8 +62,7 @@ export async function askTasks(
   return (
     judgeDifference(verdicts) ??
     verdicts.find(({ State }) => State === 'fails') ??
-    verdicts[0] ??
-    unchecked('its node cannot be asked')
+    verdicts[0] ?? { ...unchecked('its node cannot be asked'), Cause: 'host' }
   )
 }
 

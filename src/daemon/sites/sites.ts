@@ -5,7 +5,7 @@ import type { NodeProxy } from '#agent/http/node-proxy.js'
 import { proxyDirectoryOf } from '#agent/http/proxy-directory.js'
 import type { Selection } from '#api/system/backend.js'
 import type { Clock } from '#base/clock.js'
-import { errnoOf } from '#base/errors.js'
+import { errnoOf, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { Container } from '#engine/containers/container.js'
@@ -14,6 +14,7 @@ import type { PortQuery, PortReply, Site } from '#model/monitoring/site.js'
 import { ask, canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { isJobMode, type Service } from '#model/service.js'
+import type { Judged } from '#model/stacks/proof.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { resolveHostName } from '#sys/host-lookup.js'
@@ -73,6 +74,19 @@ export class Sites {
       ...(clock.monotonicMs() < untilMs ? await one.run() : unchecked('other sites took too long')),
     })
     return Promise.all(checks.map((one) => turns.run(() => run(one), signal)))
+  }
+
+  /** The sites of a stack or a service, without those of a Compose project of the same name. */
+  checkForVerdict(judged: Judged, signal: AbortSignal): Promise<Site[]> {
+    if (!this.deps.swarm.membership?.manager) return Promise.reject(unavailable('this node is no manager yet'))
+    const isStack = typeof judged === 'string'
+    const seesService = (id: string): boolean => isStack || id === judged.serviceId
+    return this.check(signal, {
+      ...(isStack && { stack: judged }),
+      seesService,
+      seesStack: () => false,
+      seesProjects: false,
+    })
   }
 
   async askContainer(query: PortQuery, signal?: AbortSignal): Promise<PortReply> {

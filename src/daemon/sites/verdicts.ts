@@ -17,3 +17,6 @@ export function judgeReply({ result, status }: PortReply, expectsErrors: boolean
   }[result]
   return { ...(expectsErrors ? unchecked(`${cause}, as its label expects`) : fails(cause)), ...Status }
 }
+
+/** The program may be fine, but this host does not let visitors reach it. */
+export const failsAtHost = (detail: string): SiteVerdict => ({ ...fails(detail), Cause: 'host' })

@@ -86,6 +86,8 @@ export function failureMessage(failure: Failure): string {
       return withColon(`cannot wake: ${detail}`, inner)
     case 'run-failed':
       return `${name}: ${inner}`
+    case 'site-fails':
+      return withColon(`${name} does not answer`, detail)
     case 'dependency-missing':
       return `it waits for ${name}, which does not exist`
     case 'dependency-rolled-back':

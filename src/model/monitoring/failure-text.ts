@@ -74,6 +74,8 @@ export function describeFailure(failure: Failure, who: string, task?: string): s
       return join(`${who} cannot wake.`, asSentence(detail), describeCause('A task'))
     case 'run-failed':
       return describeCause(capitalize(name))
+    case 'site-fails':
+      return `${who} does not answer at ${name}${detail && ` (${detail})`}.`
     case 'dependency-missing':
       return `${who} waits for ${name}, which does not exist.`
     case 'dependency-rolled-back':

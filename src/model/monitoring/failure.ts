@@ -73,6 +73,8 @@ export const failureKinds = [
   'wake-failed',
   /** `name` is the task that has failed a run of a scheduled job, such as `task 2`. */
   'run-failed',
+  /** Its tasks run, but its route or port `name` does not answer. `detail` says how it fails. */
+  'site-fails',
 
   // It waits for the service or member `name`, and `cause` is the failure of that one.
   'dependency-missing',

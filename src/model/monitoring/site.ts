@@ -14,6 +14,13 @@ export const sitesSince = '0.5.0'
  */
 export type SiteState = 'answers' | 'fails' | 'pending' | 'asleep' | 'stopped' | 'maintenance' | 'unchecked'
 
+/**
+ * What keeps a site from answering, or from being checked, if that is not its program:
+ * - `host`: the proxy or the port of the host that asks, or a node that cannot be asked.
+ * - `certificate`: it is missing, or has expired.
+ */
+export type SiteCause = 'host' | 'certificate'
+
 /** An HTTP route or a published port, as `GET /skep/v1/sites` lists it. */
 export interface Site {
   Kind: 'route' | 'port'
@@ -25,14 +32,20 @@ export interface Site {
   ServiceID?: string
   /** The stack or Compose project. Absent for a service outside of stacks. */
   Stack?: string
+  /**
+   * The site is a sealed copy's, and only its tasks were asked. `Address` then has no scheme, and is the original's:
+   * a request to it would not reach the copy.
+   */
+  IsSealed?: true
   State: SiteState
   /** The status of the last answer, if a request was sent. */
   Status?: number
   /** A few words that explain the state, such as `the port is closed`. May be empty. */
   Detail: string
+  Cause?: SiteCause
 }
 
-export type SiteVerdict = Pick<Site, 'State' | 'Status' | 'Detail'>
+export type SiteVerdict = Pick<Site, 'State' | 'Status' | 'Detail' | 'Cause'>
 
 /** The name and path for a `GET`. */
 export interface WebRequest {

@@ -10,6 +10,8 @@ import { encodeSourceSummary, type SourceSummary, type SourceSummaryJson } from 
 import type { Failure } from '../monitoring/failure.js'
 import { failureField, type FailureJson } from '../monitoring/failure-json.js'
 import { failureOfRevision } from '../monitoring/failure-of.js'
+import type { Site } from '../monitoring/site.js'
+import { proofFields, type FaultOrigin, type Findings, type Proof, type ProofJson } from './proof.js'
 import type { DataFate } from '../data/removed-volume.js'
 import { encodeCopySummary, type CopySummary, type CopySummaryJson } from './copy-summary.js'
 
@@ -24,8 +26,8 @@ export type RevisionCause = 'deploy' | 'rollback' | 'requests' | 'found'
 /**
  * The leader's verdict on a revision, which never changes once it is given:
  * - `running`: it has not yet.
- * - `completed`: each slot of the services that it has changed has run through the monitoring period.
- * - `failed`: an update is paused, or tasks fail or cannot start.
+ * - `completed`: the stack works: its tasks have lasted, and its sites answer. The proof says what was checked.
+ * - `failed`: an update is paused, tasks fail or cannot start, or a site does not answer.
  * - `rolled_back`: a service went back to its previous spec by itself.
  * - `superseded`: the next revision came while it was running.
  */
@@ -50,8 +52,19 @@ export interface Revision {
   /** Why it has failed or was rolled back. Read it with `failureOfRevision`. */
   failure?: Failure
   endedAtMs?: number
-  /** Its services have run although it has not completed: after its failure, or just before the next revision. */
+  /** It has recovered after its failure. In 0.5.0, this also stood for `hasRun`. */
   hasWorked?: boolean
+  /**
+   * It is not known to work, but its tasks have run, and a rollback may lead to it: the next revision came too soon for a
+   * verdict, or the stack was no better before.
+   */
+  hasRun?: boolean
+  /** What the judge has seen of a revision that has completed or recovered. The verdicts of 0.5.0 have none. */
+  proof?: Proof
+  /** The answers of the sites, if they have failed it or still keep it open. */
+  findings?: Findings
+  /** Set if it has failed, but is not known to have brought the fault. The leader does not roll it back then. */
+  faultOrigin?: FaultOrigin
   /**
    * For a failed revision that the leader takes care of: sentences that name the services which the leader does not roll back, and why.
    * Empty if nothing was left to roll back. Absent until the leader has decided, and after a rollback of the whole stack.
@@ -116,8 +129,16 @@ export interface RevisionJson {
   Message: string
   Failure?: FailureJson
   EndedAt?: string
-  /** Its services have run although it has not completed, so a rollback may lead to it. */
+  /** It has recovered after its failure, so a rollback may lead to it. */
   HasWorked?: boolean
+  /** It is not known to work, but its tasks have run, and a rollback may lead to it. */
+  HasRun?: boolean
+  /** What the leader has checked before it called the revision completed or recovered. */
+  Proof?: ProofJson
+  /** What the sites have answered the leader for the verdict. At most 32. */
+  Sites?: Site[]
+  /** Set if it has failed, but is not known to have brought the fault. */
+  FaultOrigin?: FaultOrigin
   /** The reason why the leader has rolled back only a part of this failed revision, or none of it. */
   WhyNotRolledBack?: string
   /** The data from just before it. Only a request for this one revision asks the nodes whether they still have it. */
@@ -210,6 +231,9 @@ function encodeRevision(revision: Revision): RevisionJson {
     ...failureField(failureOfRevision(revision)),
     ...(endedAtMs !== undefined && { EndedAt: new Date(endedAtMs).toISOString() }),
     ...(revision.hasWorked && { HasWorked: true }),
+    ...(revision.hasRun && { HasRun: true }),
+    ...proofFields(revision),
+    ...(revision.faultOrigin && { FaultOrigin: revision.faultOrigin }),
     ...(revision.whyNotRolledBack && { WhyNotRolledBack: revision.whyNotRolledBack }),
     ...(revision.snapshot && { Snapshot: encodeRevisionSnapshot(revision.snapshot) }),
     Summary: revision.summary,

@@ -31,6 +31,17 @@ export interface StoredRevision extends Omit<Revision, 'summary' | 'snapshot'> {
   isScaling?: boolean
   /** A person has deployed it to a stack with the defaults, so the leader rolls it back if it fails. */
   undoesFailure?: boolean
+  /** Kept until the verdict. Absent if that is not known, as for a revision that 0.5.0 has begun. */
+  faultsBefore?: FaultsBefore
+}
+
+/** What was wrong with a stack just before a revision. */
+export interface FaultsBefore {
+  /** The names of the services that had no task that had lasted. */
+  services: string[]
+  /** The addresses of the sites whose programs failed. */
+  sites: string[]
+  areSitesKnown: boolean
 }
 
 /** The commit that a stack runs after these revisions. */
@@ -43,13 +54,24 @@ export function decidesCommit({ cause, outcome }: StoredRevision): boolean {
   return cause !== 'requests' && outcome !== 'rolled_back'
 }
 
-/** Whether the revision has brought a new version that has worked. A rollback or a scaling brings none. */
+/** Whether the revision has brought a new version that a rollback may lead to. A rollback or a scaling brings none. */
 export function isWorkingDeployment(revision: StoredRevision): boolean {
-  return hasCompleted(revision) && revision.cause !== 'rollback' && !revision.isScaling && !isUndoActor(revision.actor)
+  return mayReturnTo(revision) && revision.cause !== 'rollback' && !revision.isScaling && !isUndoActor(revision.actor)
 }
 
+/** Whether the judge has found that it works. */
 export function hasCompleted({ outcome, hasWorked }: StoredRevision): boolean {
   return outcome === 'completed' || hasWorked === true
+}
+
+/** Whether a rollback may lead to it. A stack that was always broken has such revisions too. */
+export function mayReturnTo(revision: StoredRevision): boolean {
+  return hasCompleted(revision) || revision.hasRun === true
+}
+
+/** Whether it has failed by a fault of its own, and has not recovered. */
+export function hasOwnFault({ outcome, hasWorked, hasRun, faultOrigin, failure }: StoredRevision): boolean {
+  return outcome === 'failed' && !hasWorked && (!hasRun || (!faultOrigin && failure?.kind !== 'no-node'))
 }
 
 /**

@@ -9,6 +9,7 @@ import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import type { Manager } from '#manager/manager.js'
 import type { TunnelServices } from '#wire/tunnel/tunnel-server.js'
 import type { OpenCatalog } from '#model/backups/backup-catalog.js'
+import type { AskSites } from '#model/stacks/proof.js'
 import type { OutsideHost } from '../addresses.js'
 import type { AgentSide } from '../agent-side.js'
 import type { HostPorts } from '../beside-docker/docker-swarm.js'
@@ -27,6 +28,7 @@ export interface SwarmNodeDeps {
   /** The network plugins of this host, for the manager. */
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
+  askSites?: AskSites | undefined
   git?: GitHost | undefined
   alertSender?: AlertSender | undefined
   openCatalog?: OpenCatalog | undefined

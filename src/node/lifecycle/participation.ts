@@ -74,6 +74,7 @@ export class Participation {
       ...(onManager && { onManager }),
       ...(networkPlugins && { networkPlugins }),
       acmeNetwork: this.deps.acmeNetwork,
+      askSites: this.deps.askSites,
       git: this.deps.git,
       openCatalog: this.deps.openCatalog,
       alertSender: this.deps.alertSender,

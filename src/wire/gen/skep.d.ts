@@ -12817,6 +12817,21 @@ export namespace skep {
             /** Revision snapshot. */
             snapshot?: (skep.v1.RevisionSnapshot.$Properties|null);
 
+            /** Revision proof. */
+            proof?: (skep.v1.Findings.$Properties|null);
+
+            /** Revision findings. */
+            findings?: (skep.v1.Findings.$Properties|null);
+
+            /** Revision hasRun. */
+            hasRun?: (boolean|null);
+
+            /** Revision faultOrigin. */
+            faultOrigin?: (string|null);
+
+            /** Revision faultsBefore. */
+            faultsBefore?: (skep.v1.FaultsBefore.$Properties|null);
+
             /**
              * Creates a new Revision instance using the specified properties.
              * @param [properties] Properties to set
@@ -12900,12 +12915,294 @@ export namespace skep {
                 /** Revision snapshot */
                 snapshot?: (skep.v1.RevisionSnapshot.$Properties|null);
 
+                /** Revision proof */
+                proof?: (skep.v1.Findings.$Properties|null);
+
+                /** Revision findings */
+                findings?: (skep.v1.Findings.$Properties|null);
+
+                /** Revision hasRun */
+                hasRun?: (boolean|null);
+
+                /** Revision faultOrigin */
+                faultOrigin?: (string|null);
+
+                /** Revision faultsBefore */
+                faultsBefore?: (skep.v1.FaultsBefore.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Revision. */
             type $Shape = skep.v1.Revision.$Properties;
+        }
+
+        /**
+         * Properties of a Findings.
+         * @deprecated Use skep.v1.Findings.$Properties instead.
+         */
+        interface IFindings extends skep.v1.Findings.$Properties {
+        }
+
+        /** Represents a Findings. */
+        class Findings {
+
+            /**
+             * Constructs a new Findings.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Findings.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Findings sites. */
+            sites: skep.v1.SiteFinding.$Properties[];
+
+            /** Findings count. */
+            count: number;
+
+            /** Findings answering. */
+            answering: number;
+
+            /** Findings isUnasked. */
+            isUnasked?: (boolean|null);
+
+            /**
+             * Creates a new Findings instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Findings instance
+             */
+            static create(properties: skep.v1.Findings.$Shape): skep.v1.Findings & skep.v1.Findings.$Shape;
+            static create(properties?: skep.v1.Findings.$Properties): skep.v1.Findings;
+
+            /**
+             * Encodes the specified Findings message. Does not implicitly {@link skep.v1.Findings.verify|verify} messages.
+             * @param message Findings message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Findings.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Findings message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Findings & skep.v1.Findings.$Shape} Findings
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Findings & skep.v1.Findings.$Shape;
+        }
+
+        namespace Findings {
+
+            /** Properties of a Findings. */
+            interface $Properties {
+
+                /** Findings sites */
+                sites?: (skep.v1.SiteFinding.$Properties[]|null);
+
+                /** Findings count */
+                count?: (number|null);
+
+                /** Findings answering */
+                answering?: (number|null);
+
+                /** Findings isUnasked */
+                isUnasked?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Findings. */
+            type $Shape = skep.v1.Findings.$Properties;
+        }
+
+        /**
+         * Properties of a SiteFinding.
+         * @deprecated Use skep.v1.SiteFinding.$Properties instead.
+         */
+        interface ISiteFinding extends skep.v1.SiteFinding.$Properties {
+        }
+
+        /** Represents a SiteFinding. */
+        class SiteFinding {
+
+            /**
+             * Constructs a new SiteFinding.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SiteFinding.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SiteFinding kind. */
+            kind: string;
+
+            /** SiteFinding address. */
+            address: string;
+
+            /** SiteFinding service. */
+            service: string;
+
+            /** SiteFinding state. */
+            state: string;
+
+            /** SiteFinding status. */
+            status?: (number|null);
+
+            /** SiteFinding detail. */
+            detail: string;
+
+            /** SiteFinding cause. */
+            cause?: (string|null);
+
+            /** SiteFinding isSealed. */
+            isSealed?: (boolean|null);
+
+            /**
+             * Creates a new SiteFinding instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SiteFinding instance
+             */
+            static create(properties: skep.v1.SiteFinding.$Shape): skep.v1.SiteFinding & skep.v1.SiteFinding.$Shape;
+            static create(properties?: skep.v1.SiteFinding.$Properties): skep.v1.SiteFinding;
+
+            /**
+             * Encodes the specified SiteFinding message. Does not implicitly {@link skep.v1.SiteFinding.verify|verify} messages.
+             * @param message SiteFinding message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SiteFinding.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SiteFinding message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SiteFinding & skep.v1.SiteFinding.$Shape} SiteFinding
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SiteFinding & skep.v1.SiteFinding.$Shape;
+        }
+
+        namespace SiteFinding {
+
+            /** Properties of a SiteFinding. */
+            interface $Properties {
+
+                /** SiteFinding kind */
+                kind?: (string|null);
+
+                /** SiteFinding address */
+                address?: (string|null);
+
+                /** SiteFinding service */
+                service?: (string|null);
+
+                /** SiteFinding state */
+                state?: (string|null);
+
+                /** SiteFinding status */
+                status?: (number|null);
+
+                /** SiteFinding detail */
+                detail?: (string|null);
+
+                /** SiteFinding cause */
+                cause?: (string|null);
+
+                /** SiteFinding isSealed */
+                isSealed?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SiteFinding. */
+            type $Shape = skep.v1.SiteFinding.$Properties;
+        }
+
+        /**
+         * Properties of a FaultsBefore.
+         * @deprecated Use skep.v1.FaultsBefore.$Properties instead.
+         */
+        interface IFaultsBefore extends skep.v1.FaultsBefore.$Properties {
+        }
+
+        /** Represents a FaultsBefore. */
+        class FaultsBefore {
+
+            /**
+             * Constructs a new FaultsBefore.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.FaultsBefore.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FaultsBefore services. */
+            services: string[];
+
+            /** FaultsBefore sites. */
+            sites: string[];
+
+            /** FaultsBefore areSitesKnown. */
+            areSitesKnown: boolean;
+
+            /**
+             * Creates a new FaultsBefore instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FaultsBefore instance
+             */
+            static create(properties: skep.v1.FaultsBefore.$Shape): skep.v1.FaultsBefore & skep.v1.FaultsBefore.$Shape;
+            static create(properties?: skep.v1.FaultsBefore.$Properties): skep.v1.FaultsBefore;
+
+            /**
+             * Encodes the specified FaultsBefore message. Does not implicitly {@link skep.v1.FaultsBefore.verify|verify} messages.
+             * @param message FaultsBefore message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.FaultsBefore.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FaultsBefore message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.FaultsBefore & skep.v1.FaultsBefore.$Shape} FaultsBefore
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FaultsBefore & skep.v1.FaultsBefore.$Shape;
+        }
+
+        namespace FaultsBefore {
+
+            /** Properties of a FaultsBefore. */
+            interface $Properties {
+
+                /** FaultsBefore services */
+                services?: (string[]|null);
+
+                /** FaultsBefore sites */
+                sites?: (string[]|null);
+
+                /** FaultsBefore areSitesKnown */
+                areSitesKnown?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FaultsBefore. */
+            type $Shape = skep.v1.FaultsBefore.$Properties;
         }
 
         /**
@@ -31661,6 +31958,166 @@ export namespace skep {
 
             /** Shape of a RevisionRequest. */
             type $Shape = skep.v1.RevisionRequest.$Properties;
+        }
+
+        /**
+         * Properties of a JudgeStackRequest.
+         * @deprecated Use skep.v1.JudgeStackRequest.$Properties instead.
+         */
+        interface IJudgeStackRequest extends skep.v1.JudgeStackRequest.$Properties {
+        }
+
+        /** Represents a JudgeStackRequest. */
+        class JudgeStackRequest {
+
+            /**
+             * Constructs a new JudgeStackRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.JudgeStackRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** JudgeStackRequest stack. */
+            stack: string;
+
+            /** JudgeStackRequest isPatient. */
+            isPatient: boolean;
+
+            /**
+             * Creates a new JudgeStackRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns JudgeStackRequest instance
+             */
+            static create(properties: skep.v1.JudgeStackRequest.$Shape): skep.v1.JudgeStackRequest & skep.v1.JudgeStackRequest.$Shape;
+            static create(properties?: skep.v1.JudgeStackRequest.$Properties): skep.v1.JudgeStackRequest;
+
+            /**
+             * Encodes the specified JudgeStackRequest message. Does not implicitly {@link skep.v1.JudgeStackRequest.verify|verify} messages.
+             * @param message JudgeStackRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.JudgeStackRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a JudgeStackRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.JudgeStackRequest & skep.v1.JudgeStackRequest.$Shape} JudgeStackRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.JudgeStackRequest & skep.v1.JudgeStackRequest.$Shape;
+        }
+
+        namespace JudgeStackRequest {
+
+            /** Properties of a JudgeStackRequest. */
+            interface $Properties {
+
+                /** JudgeStackRequest stack */
+                stack?: (string|null);
+
+                /** JudgeStackRequest isPatient */
+                isPatient?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a JudgeStackRequest. */
+            type $Shape = skep.v1.JudgeStackRequest.$Properties;
+        }
+
+        /**
+         * Properties of a StackVerdict.
+         * @deprecated Use skep.v1.StackVerdict.$Properties instead.
+         */
+        interface IStackVerdict extends skep.v1.StackVerdict.$Properties {
+        }
+
+        /** Represents a StackVerdict. */
+        class StackVerdict {
+
+            /**
+             * Constructs a new StackVerdict.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackVerdict.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackVerdict outcome. */
+            outcome: string;
+
+            /** StackVerdict message. */
+            message: string;
+
+            /** StackVerdict failure. */
+            failure?: (skep.v1.Failure.$Properties|null);
+
+            /** StackVerdict proof. */
+            proof?: (skep.v1.Findings.$Properties|null);
+
+            /** StackVerdict findings. */
+            findings?: (skep.v1.Findings.$Properties|null);
+
+            /**
+             * Creates a new StackVerdict instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackVerdict instance
+             */
+            static create(properties: skep.v1.StackVerdict.$Shape): skep.v1.StackVerdict & skep.v1.StackVerdict.$Shape;
+            static create(properties?: skep.v1.StackVerdict.$Properties): skep.v1.StackVerdict;
+
+            /**
+             * Encodes the specified StackVerdict message. Does not implicitly {@link skep.v1.StackVerdict.verify|verify} messages.
+             * @param message StackVerdict message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackVerdict.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackVerdict message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackVerdict & skep.v1.StackVerdict.$Shape} StackVerdict
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackVerdict & skep.v1.StackVerdict.$Shape;
+        }
+
+        namespace StackVerdict {
+
+            /** Properties of a StackVerdict. */
+            interface $Properties {
+
+                /** StackVerdict outcome */
+                outcome?: (string|null);
+
+                /** StackVerdict message */
+                message?: (string|null);
+
+                /** StackVerdict failure */
+                failure?: (skep.v1.Failure.$Properties|null);
+
+                /** StackVerdict proof */
+                proof?: (skep.v1.Findings.$Properties|null);
+
+                /** StackVerdict findings */
+                findings?: (skep.v1.Findings.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackVerdict. */
+            type $Shape = skep.v1.StackVerdict.$Properties;
         }
 
         /**

@@ -4,6 +4,8 @@ import type { Client } from '../service-table.js'
 
 /** Slightly longer than a node may take. */
 const askTimeoutMs = 70_000
+/** Slightly longer than the judge may take. */
+const judgeTimeoutMs = 270_000
 
 /** A `Control` on another manager, with the same results and errors. */
 export function controlClient(client: Client<ControlMethods>): Control {
@@ -53,6 +55,8 @@ export function controlClient(client: Client<ControlMethods>): Control {
     listStacks: () => all(client.listStacks({})),
     getStack: (ref) => client.getStack({ ref }),
     getRevision: (stack, number) => client.getRevision({ stack, number }),
+    judgeStack: (stack, isPatient, signal) =>
+      client.judgeStack({ stack, isPatient }, { timeoutMs: judgeTimeoutMs, signal }),
     listGrants: async (actor) => (await client.listGrants({}, { actor })).records,
     requestDrill: (ref, actor) => client.requestDrill({ ref }, { actor }),
     getDrill: (ref) => client.getDrill({ ref }),

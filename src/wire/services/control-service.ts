@@ -54,6 +54,7 @@ import { restoreCodec } from '../encoding/restore-codec.js'
 import { emptyCodec, serverStream, service, unary, type CallerRole, type Handlers } from '../service-table.js'
 import type { BackupDrill } from '#model/backups/backup-drill.js'
 import type { ForkPlan, ForkRequest } from '#model/stacks/stack-fork.js'
+import type { StackVerdict } from '#model/stacks/proof.js'
 
 export interface RefRequest {
   ref: string
@@ -176,6 +177,12 @@ export const controlService = service('Control', {
   getRevision: unary(
     codec<{ stack: string; number: number }>(skep.v1.RevisionRequest),
     codec<RevisionDetails>(skep.v1.RevisionDetails),
+    managers,
+    readOnly,
+  ),
+  judgeStack: unary(
+    codec<{ stack: string; isPatient: boolean }>(skep.v1.JudgeStackRequest),
+    codec<StackVerdict>(skep.v1.StackVerdict),
     managers,
     readOnly,
   ),
@@ -356,6 +363,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     listStacks: () => parts(control.listStacks()),
     getStack: ({ ref }) => control.getStack(ref),
     getRevision: ({ stack, number }) => control.getRevision(stack, number),
+    judgeStack: ({ stack, isPatient }, call) => control.judgeStack(stack, isPatient, call.signal),
     listGrants: async (_request, { actor }) => ({ records: await control.listGrants(actor) }),
     requestDrill: ({ ref }, { actor }) => control.requestDrill(ref, actor),
     getDrill: ({ ref }) => control.getDrill(ref),

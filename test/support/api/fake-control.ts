@@ -323,6 +323,9 @@ export class FakeControl implements Control {
   requestDrill(stack: string): Promise<never> {
     return this.getStack(stack)
   }
+  judgeStack(stack: string): Promise<never> {
+    return this.getStack(stack)
+  }
   getDrill(stack: string): Promise<never> {
     return this.getStack(stack)
   }

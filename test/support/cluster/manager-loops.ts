@@ -19,6 +19,7 @@ import { questions } from '#model/questions/questions.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
+import type { AskSites } from '#model/stacks/proof.js'
 import { FakeAgent } from './fake-agent.js'
 import { fakeHttpSigner } from '../http/fake-http-signer.js'
 import type { ManualClock } from '../clocks/manual-clock.js'
@@ -40,6 +41,8 @@ export class TestManager implements AsyncDisposable {
     kind === questions.pathStates.kind
       ? Promise.reject(unavailable('it has no session'))
       : unlessAborted(new Promise(() => undefined), signal)
+  /** Without it, verdicts say that the sites were not asked. Set it before the loops start. */
+  askSites: AskSites | undefined
   /** Every manager has it, whether it leads or not. */
   private readonly released: ReleasedAddresses
   private loops: LeaderLoop[] = []
@@ -67,8 +70,9 @@ export class TestManager implements AsyncDisposable {
   }
 
   /** Creates a leading manager with nodes `n1`, `n2`, ... */
-  static async lead(nodes: number, seed = 1): Promise<TestManager> {
+  static async lead(nodes: number, seed = 1, askSites?: AskSites): Promise<TestManager> {
     const manager = new TestManager(seed)
+    manager.askSites = askSites
     await manager.store.update((tx) => {
       tx.create('cluster', cluster())
       for (let i = 1; i <= nodes; i++) tx.create('node', testNode(`n${i}`))
@@ -84,6 +88,7 @@ export class TestManager implements AsyncDisposable {
       ...this.surroundings(),
       released: this.released,
       httpSigner: fakeHttpSigner,
+      askSites: this.askSites,
     })
     this.loops = all.filter(({ name }) => !this.leftOut.has(name))
     for (const loop of this.loops) void loop.start()

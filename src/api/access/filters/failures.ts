@@ -22,7 +22,7 @@ export function taskWithoutOutput<T extends Pick<SwarmTask, 'Status' | 'Skep'>>(
   return task.Status?.Err ? { ...task, Status: withPublicText(task.Status, 'Err', task.Skep?.Failure) } : task
 }
 
-export function revisionWithoutOutput<T extends RevisionJson>(revision: T): T {
+export function revisionWithoutOutput<T extends Pick<RevisionJson, 'Message' | 'Failure'>>(revision: T): T {
   return withPublicText(revision, 'Message', revision.Failure, revisionMessage)
 }
 

@@ -33,7 +33,7 @@ export function filterCopy<T extends Pick<StackJson, 'Copy'>>(scope: Scope, json
   return { ...json, Copy: { ...rest, ...names } }
 }
 
-export function filterRevision<T extends RevisionJson>(scope: Scope, revision: T): T {
+export function filterRevision<T extends Pick<RevisionJson, 'Message' | 'Failure'>>(scope: Scope, revision: T): T {
   return filterHistory(scope, scope.seesValues ? revision : revisionWithoutOutput(revision))
 }
 

@@ -5,7 +5,7 @@ import { humanDuration } from '#base/human-duration.js'
 import type { Changes } from '#client/plans.js'
 import { isSwitching } from '#model/backups/stack-restore.js'
 import { rehearsalLifetimeMs } from '#model/stacks/stack-fork.js'
-import { findTroubles } from './service-troubles.js'
+import { describeRevisionMessage } from '#model/monitoring/failure-of-json.js'
 import type { Context } from '../../context.js'
 import { errorText, ExitError } from '../../errors.js'
 import { endingSignals } from '../../progress/converge.js'
@@ -13,7 +13,6 @@ import type { WaitFlags } from '../../progress/wait-flags.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { waitUntil } from '../../wait-until.js'
 import { followApplied } from '../../stack/apply.js'
-import { listStackServices } from '../../stack/names.js'
 import { removeWholeStack } from '../../stack/remove.js'
 import { explainFailure, makeFork } from '../../stack/make-fork.js'
 import { MigrationTimes } from './migration-times.js'
@@ -91,9 +90,10 @@ export class Rehearsal {
       // The report on the services advises commands for a stack that is about to go.
       throw new ExitError(1, (await explainFailure(context, stack, applied.Revision)) ?? thrown.message)
     }
-    // A migration can break a service that the deployment has not changed.
-    const { failures } = await findTroubles(context, await listStackServices(context.api, stack, true))
-    if (failures.length > 0) throw new ExitError(1, failures.join('\n'))
+    // A deployment that changes nothing makes no revision.
+    if (applied.Revision !== undefined) return
+    const verdict = await context.api.stacks.verdict(stack)
+    if (verdict.Outcome === 'failed') throw new ExitError(1, describeRevisionMessage(verdict))
   }
 
   private checkInterruption(): void {

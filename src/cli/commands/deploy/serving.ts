@@ -1,13 +1,18 @@
-/** The end of `skep deploy`. A verdict is about one change at one moment, so this looks at what visitors get now. */
+/** The end of `skep deploy`. It prints the leader's verdict, and says what still keeps visitors from the new version. */
+import { kindOf } from '#base/errors.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import type { StackJson } from '#model/stacks/stack-history.js'
+import { httpLabel } from '#model/http/http-route.js'
+import { describeRevisionMessage } from '#model/monitoring/failure-of-json.js'
+import { describeFaultOrigin, type StackVerdictJson } from '#model/stacks/proof.js'
+import type { RevisionJson, StackJson } from '#model/stacks/stack-history.js'
 import { endMaintenanceCommand } from '#model/stacks/stack-maintenance.js'
 import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
+import { warnOfProxies } from '../../route-urls.js'
 import { listStackServices } from '../../stack/names.js'
 import { escapeInLines } from '../../terminal-text.js'
-import { findTroubles } from './service-troubles.js'
-import { awaitSites, describeSites, explainCertificates, isBroken } from './sites.js'
+import { describeSites, explainCertificates } from './sites.js'
+import { judgeForOldLeader } from './without-judge.js'
 
 /** The stack is deployed, but a person has to act before all visitors get it. */
 const waitsCode = 2
@@ -16,33 +21,48 @@ export interface Serving {
   stack: string
   /** The stack's newest revision when the managers had the deployment. */
   revision: number | undefined
+  /** Whether the command has waited for that revision, or for the newest if none is given. */
+  isOwn: boolean
   /** Whether tasks may have just started. */
   isChanged: boolean
   quiet: boolean
-  /** In nanoseconds. */
-  timeout: number | undefined
 }
+
+type Verdict = StackVerdictJson & Pick<RevisionJson, 'FaultOrigin'>
 
 /** Prints the addresses, and returns the exit code. Throws an `ExitError` with the reasons unless that is 0. */
 export async function reportServing(context: Context, serving: Serving): Promise<number> {
   const { api, stdout, stderr } = context
   const { stack } = serving
-  const services = await listStackServices(api, stack, true)
-  const { failures, warnings } = await findTroubles(context, services)
-  const sites = await awaitSites(context, services, { ...serving, isChanged: serving.isChanged && !failures.length })
-  const details = await api.stacks.inspect(stack)
+  const [services, details] = await Promise.all([listStackServices(api, stack, true), api.stacks.inspect(stack)])
   refuseSuperseded(details, serving.revision)
-  stdout.write(escapeInLines(await describeSites(context, sites)))
-  if (details.Hold) warnings.push(`stack ${stack} is still held by ${details.Hold.By}: ${details.Hold.Reason}`)
-  for (const warning of warnings) stderr.write(escapeInLines(`WARNING: ${warning}\n`))
-  if (failures.length > 0 || sites.some((site) => isBroken(site, sites))) {
-    failures.push(...(await explainCertificates(context, sites)))
-    const back = serving.isChanged && details.RollbackTo !== undefined
-    const remedy = `See "skep status ${stack}"${back ? `, or go back with "skep stack rollback ${stack}"` : ''}.`
-    throw new ExitError(
-      1,
-      escapeInLines([...failures, `Stack ${stack} is deployed, but does not work.`, remedy].join('\n')),
+  const verdict = findOwnVerdict(details, serving) ?? (await askForVerdict(context, serving, services))
+  const { Sites: sites = [], Proof: proof } = verdict
+  if (services.some(({ Spec }) => Spec?.Labels?.[httpLabel] !== undefined))
+    warnOfProxies(
+      context,
+      await api.http.listProxyProblems(sites.some(({ Cause }) => Cause === 'host') ? { ports: true } : {}),
     )
+  // After a deployment that changes nothing, the lines of the sites say enough.
+  if (proof && !serving.quiet && (serving.isChanged || sites.length === 0))
+    stdout.write(escapeInLines(`Stack ${stack} has ${proof.Text}.\n`))
+  stdout.write(escapeInLines(await describeSites(context, sites)))
+  if (proof && proof.Sites > sites.length) stdout.write(`"skep status ${stack}" lists all ${proof.Sites} sites.\n`)
+  const warnings = [
+    verdict.Outcome === 'completed' && verdict.Message,
+    details.Hold && `stack ${stack} is still held by ${details.Hold.By}: ${details.Hold.Reason}`,
+  ]
+  for (const warning of warnings) if (warning) stderr.write(escapeInLines(`WARNING: ${warning}\n`))
+  if (verdict.Outcome === 'failed') {
+    const back = serving.isChanged && details.RollbackTo !== undefined && verdict.FaultOrigin !== 'earlier'
+    const lines = [
+      describeRevisionMessage(verdict),
+      ...(verdict.FaultOrigin ? [describeFaultOrigin(verdict.FaultOrigin)] : []),
+      ...(await explainCertificates(context, sites)),
+      `Stack ${stack} is deployed, but does not work.`,
+      `See "skep status ${stack}"${back ? `, or go back with "skep stack rollback ${stack}"` : ''}.`,
+    ]
+    throw new ExitError(1, escapeInLines(lines.join('\n')))
   }
   const waits = [
     ...services.filter(waitsAtCanary).map(({ Spec }) => `Only the canary of ${Spec?.Name} runs the new version.`),
@@ -54,8 +74,25 @@ export async function reportServing(context: Context, serving: Serving): Promise
       : []),
   ]
   if (waits.length > 0) throw new ExitError(waitsCode, waits.join('\n'))
-  if (!serving.quiet && sites.length === 0) stdout.write(`Stack ${stack} runs. It has no route or published port.\n`)
   return 0
+}
+
+/** The verdict in the history. A revision has none while it waits at a canary, and none about sites from a leader of 0.5.0. */
+function findOwnVerdict({ Revisions: revisions }: StackJson, { isOwn, revision }: Serving): Verdict | undefined {
+  const own = isOwn ? revisions.findLast((one) => one.Number === (revision ?? one.Number)) : undefined
+  if (own?.Outcome === 'failed') return { ...own, Outcome: 'failed' }
+  return own?.Proof && { ...own, Outcome: 'completed' }
+}
+
+function askForVerdict(
+  context: Context,
+  { stack, isChanged }: Serving,
+  services: readonly SwarmService[],
+): Promise<Verdict> {
+  return context.api.stacks.verdict(stack, { isPatient: isChanged }).catch((thrown: unknown) => {
+    if (kindOf(thrown) !== 'unsupported') throw thrown
+    return judgeForOldLeader(context, stack, services, isChanged)
+  })
 }
 
 const waitsAtCanary = ({ Skep: extension }: SwarmService): boolean => extension?.Canary?.State === 'waiting'

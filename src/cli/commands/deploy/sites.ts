@@ -1,56 +1,11 @@
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
-import { delay } from '#base/clock.js'
 import { parseHost } from '#client/host.js'
-import type { SwarmService } from '#model/engine-api/extensions.js'
-import { httpLabel } from '#model/http/http-route.js'
 import { describeSiteState, type Site } from '#model/monitoring/site.js'
 import { addressPrefix } from '#model/networks/port-access.js'
 import type { Context } from '../../context.js'
-import { warnOfProxies } from '../../route-urls.js'
 
-/** A program that has just started may answer with errors until its database is ready, and a certificate takes a moment. */
-const startMaxMs = 30_000
-/** The proxies and the routing mesh learn of a change a little after its verdict. */
-const lagMaxMs = 2_000
-const pollMs = 250
 const localRemark = ' (only on the hosts themselves)'
-
-/** Many files publish a spare port, such as a debugger's. Its service works if it answers elsewhere. */
-export function isBroken(site: Site, all: readonly Site[]): boolean {
-  if (site.State !== 'fails') return false
-  if (site.Kind === 'route' || site.Status !== undefined) return true
-  return !all.some(({ Service, State }) => Service === site.Service && ['answers', 'maintenance'].includes(State))
-}
-
-/** Asks the stack's sites, after a change until they answer or their time is up. It warns of proxies that fail. */
-export async function awaitSites(
-  context: Context,
-  services: readonly SwarmService[],
-  options: { stack: string; isChanged: boolean; quiet: boolean; timeout: number | undefined },
-): Promise<Site[]> {
-  const { api, clock, signal, stdout } = context
-  const { stack, isChanged, quiet, timeout } = options
-  const hasRoutes = services.some(({ Spec }) => Spec?.Labels?.[httpLabel] !== undefined)
-  const startMs = clock.monotonicMs()
-  const limitMs = isChanged ? Math.min(startMaxMs, (timeout || Infinity) / 1e6) : 0
-  let isAnnounced = quiet
-  for (; ; await delay(clock, pollMs, signal)) {
-    // Containers that a project of this name has left are not the stack's.
-    const sites = (await api.system.sites({ stack }, signal)).filter(({ ServiceID }) => ServiceID !== undefined)
-    const awaited = sites.find((site) => site.State === 'pending' || isBroken(site, sites))
-    const proxies = hasRoutes ? await api.http.listProxyProblems(awaited ? { ports: true } : {}) : []
-    const waitedMs = clock.monotonicMs() - startMs
-    const isLagging = waitedMs < lagMaxMs && sites.some(({ State }) => State === 'fails')
-    if (waitedMs >= limitMs || !(isLagging || (awaited && proxies.length === 0))) {
-      warnOfProxies(context, proxies)
-      return sites
-    }
-    if (!awaited || isAnnounced || waitedMs < lagMaxMs) continue
-    isAnnounced = true
-    stdout.write(`Waiting up to ${Math.ceil(limitMs / 1000)} s for ${awaited.Service} to answer\n`)
-  }
-}
 
 /** A line for each site: `Service shop_web answers at https://shop.example.com`. */
 export async function describeSites(context: Context, sites: readonly Site[]): Promise<string> {

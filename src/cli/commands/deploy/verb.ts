@@ -91,11 +91,12 @@ export const deploy = verb({
     }).catch((thrown: unknown) => interruption.explain(thrown))
     if (typeof deployed === 'number' && (flags.plan || deployed !== 0)) return deployed
     interruption.endApplying()
-    const { quiet, timeout } = flags
     // A takeover has waited already.
     const waited =
-      typeof deployed === 'number' ? { revision: undefined, isChanged: true } : await follow(context, deployed, flags)
-    return reportServing(context, { stack, ...waited, quiet, timeout }).catch((thrown: unknown) =>
+      typeof deployed === 'number'
+        ? { revision: undefined, isOwn: true, isChanged: true }
+        : await follow(context, deployed, flags)
+    return reportServing(context, { stack, ...waited, quiet: flags.quiet }).catch((thrown: unknown) =>
       interruption.explain(thrown),
     )
   },
@@ -106,13 +107,14 @@ async function follow(
   context: Context,
   { stack, specs, applied, settled }: Deployed,
   { quiet, timeout }: FlagValues<typeof deployFlags>,
-): Promise<Pick<Serving, 'revision' | 'isChanged'>> {
+): Promise<Pick<Serving, 'revision' | 'isOwn' | 'isChanged'>> {
   const open = specs.filter(({ Name: name = '' }) => !settled?.has(name))
-  if (open.length === 0) return { revision: applied?.Revision, isChanged: applied?.Revision !== undefined }
   const newest =
     applied?.Revision === undefined ? (await context.api.stacks.inspect(stack)).Revisions.at(-1) : undefined
   // An interrupted command has left its revision running, and this one takes over the wait.
   const followed = applied && newest?.Outcome === 'running' ? { ...applied, Revision: newest.Number } : applied
-  await followApplied(context, { stack, specs: open, applied: followed }, { quiet, timeout })
-  return { revision: applied?.Revision ?? newest?.Number, isChanged: true }
+  const isOwn = followed?.Revision !== undefined
+  if (open.length === 0 && !isOwn) return { revision: undefined, isOwn, isChanged: false }
+  await followApplied(context, { stack, specs: open, applied: followed }, { quiet, timeout, acceptsRun: true })
+  return { revision: followed?.Revision ?? newest?.Number, isOwn, isChanged: true }
 }

@@ -13,6 +13,7 @@ import { checkStackName } from '#model/stacks/stack.js'
 import { describeRevisionMessage, failureOfRevisionJson } from '#model/monitoring/failure-of-json.js'
 import { outputOf } from '#model/monitoring/failure.js'
 import { describeSnapshot } from '#model/stacks/revision-snapshot.js'
+import { describeSiteState, siteName } from '#model/monitoring/site.js'
 import { verb } from '../../command.js'
 import { ExitError } from '../../errors.js'
 import { listFormatHelp, printListing, printOne, type Listing } from '../../formatter.js'
@@ -63,6 +64,7 @@ function revisionListing(nowMs: number, isWhole: boolean, rows: readonly Revisio
       Commit: { header: 'COMMIT', value: (row) => row.Commit ?? '', ...(!isWhole && { cell: shortCommit }) },
       Outcome: { header: 'OUTCOME', value: (row) => row.Outcome, cell: describeOutcome },
       Message: { header: 'MESSAGE', value: (row) => row.Message },
+      Proof: { header: 'PROOF', value: (row) => row.Proof?.Text ?? '' },
       Snapshot: { header: 'SNAPSHOT', value: (row) => row.Snapshot?.State ?? '' },
       Summary: {
         header: 'SUMMARY',
@@ -87,10 +89,15 @@ function revisionText(stack: string, revision: RevisionDetailsJson, nowMs: numbe
     `By:        ${revision.Actor.Text}`,
     ...(commit === undefined ? [] : [`Commit:    ${commit}`]),
     `Outcome:   ${describeOutcome(revision)}${message === '' ? '' : `: ${message}`}`,
+    ...(revision.Proof ? [`Proof:     ${revision.Proof.Text}`] : []),
     ...(revision.Snapshot
       ? [`Snapshot:  ${escapeInLines(describeSnapshot(stack, revision.Number, revision.Snapshot))}`]
       : []),
     ...section('Not rolled back', revision.WhyNotRolledBack ? [revision.WhyNotRolledBack] : []),
+    ...section(
+      'Sites',
+      (revision.Sites ?? []).map((site) => escapeInLines(`${siteName(site)} ${describeSiteState(site)}`)),
+    ),
     ...section('Output', output ? escapeInLines(output).split('\n') : []),
     ...section('Changes', describeChanges(stack, revision)),
     ...section('Images', images),

@@ -17,6 +17,7 @@ import { firstCheckMs, healthTimeoutMs, mergeHealthChecks } from '../../migrate/
 import type { WaitFlags } from '../../progress/wait-flags.js'
 import { routeLines } from '../../route-urls.js'
 import { waitUntil } from '../../wait-until.js'
+import { followChanges } from '../../progress/converge.js'
 import { followApplied, printChanges } from '../apply.js'
 import type { StackFile } from '../load.js'
 import type { PreparedStack } from '../prepare.js'
@@ -83,16 +84,18 @@ export class Takeover {
         Volumes: plan.volumes,
       }),
     )
+    let revision: number | undefined
     try {
       await stopContainers(context, project.containers, report, { project: { name, services: this.file.services } })
       report.release()
       for (const network of plan.networks) await session.ifOpen(() => this.replaceNetwork(network))
       const applied = await session.ifOpen(() => api.plans.apply({ ...changes, FirstTasks: firstTasks }))
+      revision = applied.Revision
       if (!options.brief) printChanges(context, applied)
       await followApplied(
         context,
         { stack: name, specs, applied },
-        { quiet: options.quiet ?? false, timeout, isUndone: true },
+        { quiet: options.quiet ?? false, timeout, isUndone: true, acceptsRun: true },
       )
       await session.ifOpen(() => this.restartProxies())
     } catch (thrown) {
@@ -101,6 +104,9 @@ export class Takeover {
     await api.takeovers.end(name, { keep: true })
     if (options.brief) return void stdout.write(`The stack ${name} has replaced the project.\n`)
     stdout.write(`The stack ${name} has replaced the project. From now on, change it with "skep stack deploy".\n`)
+    // The project's site may have failed too, so the stack stays. Its verdict is still the exit code.
+    if (revision !== undefined)
+      await followChanges(context, [], { quiet: true, revision: { stack: name, number: revision } })
     stdout.write(await routeLines(api, specs, { ...options, detach: false }))
   }
 

@@ -6,6 +6,7 @@ import type { ApplyResult, ChangeRequest } from '#model/stacks/change-plan.js'
 import type { ContainerSpec } from '#model/containers/container-spec.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import type { AskSites } from '#model/stacks/proof.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { answerSnapshots } from '#test/support/data/snapshot-answers.js'
@@ -47,14 +48,14 @@ export const request = (given: Partial<ChangeRequest>): ChangeRequest => ({
 })
 
 /** A leader with its loops and two nodes. Tasks of the image `bad` fail, and those of jobs complete. */
-export async function startShop() {
-  const manager = await TestManager.lead(2)
+export async function startShop(askSites?: AskSites) {
+  const manager = await TestManager.lead(2, 1, askSites)
   const { store, raft, clock, ids } = manager
   const images = { isComplete: true, holdersOf: (id: string) => manager.imageHolders.get(id) ?? [] }
   manager.askNode = answerSnapshots(clock, manager.askNode)
   const askNode: AskNode = (nodeId, kind, ...rest) =>
     kind === questions.backupJob.kind ? manager.askNode(nodeId, kind, ...rest) : Promise.reject(invalid('no answer'))
-  const { control } = controlFixture({ store, cluster: raft, clock, ids }, { images, askNode })
+  const { control } = controlFixture({ store, cluster: raft, clock, ids }, { images, askNode, askSites })
   manager.agent.behave = ({ spec, jobIteration }) =>
     spec.container?.image === 'bad' ? 'fail' : jobIteration === undefined ? 'run' : 'complete'
   const settle = async (): Promise<void> => {

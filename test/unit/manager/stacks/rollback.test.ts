@@ -135,19 +135,16 @@ describe('the rollback of a stack', () => {
     assert.equal((await shop.control.getStack('shop')).rollbackTo, 2)
   })
 
-  it('works beside a service that always fails, which revisions only remark on', async () => {
+  it('works beside a service that always fails, and says that the stack does not work', async () => {
     await using shop = await startShop()
     for (const image of ['web:1', 'web:2', 'bad'])
       await shop.deploy({ services: [member('web', image), member('z', 'bad')] })
     await shop.rollBack()
-    assert.deepEqual(shop.outcomes(), [
-      '1 deploy failed',
-      '2 deploy completed',
-      '3 deploy failed',
-      '4 rollback completed',
-    ])
-    const { message, summary } = (await shop.control.getRevision('shop', 4)).revision
-    assert.match(message, /^z, which it has not changed: /)
+    await shop.settle()
+    assert.deepEqual(shop.outcomes(), ['1 deploy failed', '2 deploy failed', '3 deploy failed', '4 rollback failed'])
+    const { message, summary, faultOrigin } = (await shop.control.getRevision('shop', 4)).revision
+    assert.match(message, /^z: /)
+    assert.deepEqual([faultOrigin, shop.running('web')], ['earlier', ['web:2']])
     assert.equal(summary, 'rollback to 2: web: image bad → web:2')
   })
 
