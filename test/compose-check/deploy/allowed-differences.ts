@@ -58,6 +58,7 @@ export const allowedDifferences: readonly AllowedDifference[] = [
     compose: "A service's name leads to its containers' addresses, which the host can reach too.",
     skep: 'For other services it leads to a virtual IP. The host, and so `network_mode: host`, reaches only published ports.',
     reason: 'Networks span all hosts, and the address stays through updates.',
+    explains: ({ service, fact }) => service?.keys['network_mode'] === 'host' && /^reaches [\d.]+$/.test(fact),
   },
   {
     compose: 'A `VOLUME` or an anonymous volume keeps the files of the first image, and is left behind by `down`.',
