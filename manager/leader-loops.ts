@@ -61,6 +61,7 @@ import type { BuildLogs } from './sources/build-logs.js'
 import type { GitHost } from './sources/git-host.js'
 import { sourceLoop } from './sources/source-loop.js'
 import { stackOutcomeLoop } from './stacks/outcome-loop.js'
+import { recheckLoop } from './stacks/recheck-loop.js'
 import { volumeAdoptionLoop } from './stacks/volume-adoption-loop.js'
 import type { LoopDeps } from './store/store-loop.js'
 import { randomKeyWorkFactor, takeBackup } from './swarm-backup/take-backup.js'
@@ -196,6 +197,7 @@ export function leaderLoops({
     ...(git ? [sourceLoop({ ...deps, git, buildLogs, log: deps.log.child({ part: 'sources' }) })] : []),
     stopWaitLoop(orchestration),
     stackOutcomeLoop({ ...orchestration, needsLogin: (service) => loginUses.isPending(service) }),
+    recheckLoop(orchestration),
     imageFollowLoop({ ...asking, images: dispatcher.images, allowImage }),
     snapshotLoop(asking),
     undoLoop({ ...asking, images: dispatcher.images }),

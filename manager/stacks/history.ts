@@ -1,4 +1,5 @@
 import { notFound } from '#base/errors.js'
+import { isUndoActor } from '#model/access/actor.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import type { RevisionSnapshot } from '#model/stacks/revision-snapshot.js'
 import type { ServiceSpec } from '#model/service.js'
@@ -11,6 +12,7 @@ import { describeWait } from './judge.js'
 import { judgeAtAGlance, withVerdict } from './revision-verdict.js'
 import { foundRevision, obstacleToHistory } from './record.js'
 import { lastGoodRevision } from './retention.js'
+import { findAftermath, findVerdictAfter } from './rules/aftermath.js'
 import { hasDefaults } from './rules/defaults.js'
 import { findFailedDeployment } from './rules/failed-deployment.js'
 import { holdOf } from './rules/hold.js'
@@ -69,6 +71,7 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
   const [source, hold, expiry] = [sourceOf(tx, name), holdOf(tx, name), expiryOf(tx, name)]
   const maintenance = maintenanceOf(tx, name)
   const failedDeployment = findFailedDeployment(tx, name)
+  const aftermath = findAftermath(tx, name)
   const seal = sealOf(tx, name)
   const origin = tx.get('stack', name)?.origin
   const { commit } = revisions.findLast(decidesCommit) ?? source?.applied ?? {}
@@ -88,13 +91,17 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     ...(seal && { copy: summarizeCopy(name, seal) }),
     ...(origin && { origin }),
     ...(failedDeployment && { failedDeployment }),
+    ...(aftermath && { aftermath }),
     revisions: revisions.map(({ isScaling: _, undoesFailure: _own, faultsBefore: _before, ...revision }) => {
+      const undo = revisions.find(({ number, actor }) => number === revision.number + 1 && isUndoActor(actor))
+      const afterRollback = findVerdictAfter(revision, undo, revision.number === last?.number)
       const summary = summarize(name, changes.get(revision.number)) || 'no changes'
       const { rollbackTo: target } = revision
       const snapshot = snapshots.get(revision.number)
       return {
         ...revision,
         ...(snapshot && { snapshot }),
+        ...(afterRollback && { afterRollback }),
         summary: target === undefined ? summary : `rollback to ${target}: ${summary}`,
       }
     }),

@@ -8,12 +8,15 @@ import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
 import { publicText } from '#model/monitoring/public-text.js'
 import { isJobMode } from '#model/service.js'
+import { describeLeftBehind, encodeAftermath } from '#model/stacks/aftermath.js'
 import { describeChoices, describeLeftServices, encodeFailedDeployment } from '#model/stacks/failed-deployment.js'
+import { describeRecheck, encodeRecheck, isFailing } from '#model/stacks/recheck.js'
 import type { StackEntry, StoredRevision } from '#model/stacks/stack-record.js'
+import { findAftermath, findVerdictAfter } from './rules/aftermath.js'
 import { findFailedDeployment } from './rules/failed-deployment.js'
 import { isSameRevision } from './rules/members.js'
 import { entriesOf } from './rules/stack-entries.js'
-import { awaitsRollback } from './rules/undo.js'
+import { awaitsRecheck, awaitsRollback } from './rules/undo.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 const namedMax = 5
@@ -42,20 +45,26 @@ export function advanceReport(tx: WriteTx & { nowMs: number }, report: Deploymen
   const overtaken = stack ? `Revision ${stack.revisions.at(-1)?.number} has followed.` : 'The stack was removed.'
   if (report.failedAtMs === undefined) {
     if (own?.outcome === 'running') return report
-    if (own?.outcome === 'completed') return endReport(report, 'completed', asSentence(publicText(own.message)), nowMs)
+    if (own?.outcome === 'completed') {
+      const after = own.cause === 'rollback' && own.proof && encodeRecheck({ proof: own.proof })
+      const verdict = after && describeRecheck('rollback', report.stack, after)
+      return endReport(report, 'completed', joinSentences(verdict, asSentence(publicText(own.message))), nowMs)
+    }
     if (!own || own.outcome === 'superseded') return endReport(report, 'superseded', overtaken, nowMs)
     return advanceReport(tx, { ...report, failedAtMs: nowMs, reason: joinSentences(report.reason, explain(own)) })
   }
   const isNewest = own !== undefined && own === stack?.revisions.at(-1)
-  if (isNewest && awaitsRollback(tx, report.stack)) return report
+  if (isNewest && (awaitsRollback(tx, report.stack) || awaitsRecheck(own))) return report
   const rollback = find(report.rollback)
   if (rollback?.outcome === 'running') return report
   // A later deployment has replaced the services in this very transaction.
   const isOvertaken = (rollback ?? own) === undefined || (rollback ?? own) !== stack?.revisions.at(-1)
   const stayed = listStayed(isOvertaken ? tx.base : tx, report)
-  const isUndone = rollback ? rollback.outcome === 'completed' : own?.outcome === 'rolled_back'
+  const after = own && findVerdictAfter(own, rollback, false)
+  const isUndone = rollback ? rollback.outcome === 'completed' : own?.outcome === 'rolled_back' && !after?.failure
   const reason = joinSentences(
     rollback && describeRollback(rollback),
+    after && publicText(describeRecheck('rollback', report.stack, encodeRecheck(after))),
     stayed.length > 0 && `The changes to ${listSome(stayed, namedMax)} ${isOvertaken ? 'were' : 'are'} still in place.`,
     own?.whyNotRolledBack,
     !isOvertaken && describeAftermath(tx, report.stack, own?.actor.kind === 'follower'),
@@ -72,16 +81,19 @@ function explain(revision: StoredRevision): string {
 
 /** Says what runs, and what a person can do, unless the whole stack is back. */
 function describeAftermath(tx: ReadTx, stack: string, isFollowed: boolean): string {
-  const found = findFailedDeployment(tx, stack)
-  if (!found || (found.dataTarget === undefined && (isFollowed || found.reason === ''))) return ''
-  const failed = encodeFailedDeployment(found)
-  return joinSentences(describeLeftServices(failed), describeChoices(stack, failed))
+  const [found, left] = [findFailedDeployment(tx, stack), findAftermath(tx, stack)]
+  const [failed, aftermath] = [found && encodeFailedDeployment(found), left && encodeAftermath(left)]
+  const isBroken = isFailing(aftermath?.Verdict)
+  const hasChoices = isBroken || found?.dataTarget !== undefined || (!isFollowed && Boolean(found?.reason))
+  return joinSentences(
+    hasChoices && failed && describeLeftServices(failed),
+    describeLeftBehind(aftermath, { namesServices: false }),
+    hasChoices && describeChoices(stack, failed, aftermath),
+  )
 }
 
-function describeRollback(rollback: StoredRevision): string {
-  const { outcome, rollbackTo } = rollback
+function describeRollback({ outcome, rollbackTo }: StoredRevision): string {
   if (outcome === 'superseded') return 'Its rollback had begun.'
-  if (outcome !== 'completed') return `Its rollback has failed too. ${explain(rollback)}`
   return rollbackTo === undefined
     ? 'The failed updates were rolled back.'
     : `It was rolled back to revision ${rollbackTo}.`

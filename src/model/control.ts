@@ -278,7 +278,8 @@ export interface ServiceTaskCounts {
 export interface ClusterEvent {
   table: 'node' | 'service' | 'network' | 'secret' | 'config' | 'volume' | 'daemon'
   /**
-   * `move`, `promote`: one has reached another phase. `set-aside`: the source of a takeover has returned. `backup`,
+   * `move`, `promote`: one has reached another phase. `failover`: one has its verdict.
+   * `set-aside`: the source of a takeover has returned. `backup`,
    * `copy`: a backup or a standby copy is done, has failed or is overdue. `certificate`: one for an HTTP route was issued,
    * has failed or ends soon. `deploy`: a stack's revision has begun or ended. `maintenance`: a stack's has changed.
    * `problem`: one has started or ended. The type of the last four is `daemon`, because some of Docker's SDKs refuse types
@@ -290,6 +291,7 @@ export interface ClusterEvent {
     | 'remove'
     | 'move'
     | 'promote'
+    | 'failover'
     | 'set-aside'
     | 'backup'
     | 'copy'

@@ -18,6 +18,7 @@ import { MovePlanner, planDrain } from './plan.js'
 import { awaitsWriters, followRejoinedSource } from './takeovers.js'
 import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import { openVerdicts } from '../rules/failover-subjects.js'
 import { findMoveWait, tasksOfMove } from '../rules/moving-tasks.js'
 import { ownLocation } from '../rules/volume-homes.js'
 
@@ -121,14 +122,11 @@ export function completePhase(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
   const nowMs = deps.clock.nowMs()
   if (move.takeover) forgetPromotedCopy(tx, move.takeover.standbyId)
   if (move.phase === 'switched' && move.directory !== undefined) return completeDirectoryMove(tx, deps, move)
-  if (move.phase === 'switched')
-    return tx.update('volumeMove', {
-      ...move,
-      phase: 'done',
-      error: '',
-      endedAtMs: nowMs,
-      uncleanNodeIds: [move.sourceId],
-    })
+  if (move.phase === 'switched') {
+    const list = openVerdicts(tx, move)
+    const ended = { phase: 'done' as const, error: '', endedAtMs: nowMs, uncleanNodeIds: [move.sourceId] }
+    return tx.update('volumeMove', { ...move, ...ended, ...(list.length > 0 && { verdicts: { list } }) })
+  }
   const problem = findProblem(tx, move)
   if (problem !== undefined) failMove(tx, deps, move, problem)
   else if (move.phase === 'checking') tx.update('volumeMove', { ...move, phase: 'copying' })

@@ -14,6 +14,7 @@ import { channelFaults } from './channel-faults.js'
 import { dataPathFactsOf } from './data-path-fault.js'
 import { explainByDates } from './date-causes.js'
 import { explainExpiry, graceFaults } from './expiry-faults.js'
+import { failoverFaults } from './failover-faults.js'
 import { splitVolumeFaults, tornGroupFaults } from './group-faults.js'
 import { keyFaults } from './key-faults.js'
 import { crowdingFaults } from './crowding-faults.js'
@@ -56,6 +57,7 @@ const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   tornGroupFaults,
   heldTaskFaults,
   moveFaults,
+  failoverFaults,
   backupFaults,
   stackBackupFaults,
   repositoryHostFaults,

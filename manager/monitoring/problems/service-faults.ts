@@ -11,10 +11,12 @@ import { isBack } from '#model/services/traffic.js'
 import { settingFaults } from '#model/settings/faults.js'
 import { preStartJobName } from '#model/settings/own-labels.js'
 import { limited, settingWarnings } from '#model/settings/warnings.js'
+import { describeLeftBehind, describeVerdict, encodeAftermath } from '#model/stacks/aftermath.js'
 import { describeChoices, describeLeftServices, encodeFailedDeployment } from '#model/stacks/failed-deployment.js'
+import { isFailing } from '#model/stacks/recheck.js'
 import { describeCommit } from '#model/stacks/source-text.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { hasOwnFault, type Stack } from '#model/stacks/stack-record.js'
+import { hasOwnFault, type Stack, type StoredRevision } from '#model/stacks/stack-record.js'
 import { isGitFollower } from '#model/stacks/stack-source.js'
 import { isWanted, type Task } from '#model/task.js'
 import {
@@ -32,9 +34,13 @@ import {
   failureOfUpdate,
 } from '#model/monitoring/failure-of.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
+import { isUndoActor } from '#model/access/actor.js'
+import { joinSentences } from '#model/monitoring/deployment-report.js'
+import { findAftermath } from '../../stacks/rules/aftermath.js'
 import { findFailedDeployment } from '../../stacks/rules/failed-deployment.js'
 import { sourceOf } from '../../stacks/rules/source.js'
 import { explainRevision } from '../../stacks/rules/source-summary.js'
+import { awaitsRecheck } from '../../stacks/rules/undo.js'
 import type { ReadTx } from '../../store/store.js'
 import { searchRemedy, taskFaults, turnWaitMaxMs, type ServiceFacts, type ServiceFault } from './task-faults.js'
 
@@ -72,40 +78,69 @@ export function deploymentFaults(tx: ReadTx, nowMs: number): Fault[] {
 }
 
 export function deploymentFault(tx: ReadTx, stack: Stack, nowMs: number): Fault | undefined {
-  const failed = findFailedDeployment(tx, stack.id)
-  const revision = stack.revisions.find(({ number }) => number === failed?.revision)
+  const [found, left] = [findFailedDeployment(tx, stack.id), findAftermath(tx, stack.id)]
+  const [failed, aftermath] = [found && encodeFailedDeployment(found), left && encodeAftermath(left)]
+  const [newest, revision] = [stack.revisions.at(-1), stack.revisions.find(({ number }) => number === found?.revision)]
+  if (!newest) return undefined
+  const isBroken = isFailing(aftermath?.Verdict)
+  const verdict = describeVerdict(stack.id, aftermath)
+  const withAdvice = (fault: Fault, ...sentences: (string | false | undefined)[]): Fault => ({
+    ...fault,
+    message: joinSentences(...sentences, describeLeftBehind(aftermath, { namesServices: !found?.reason })),
+    remedy: joinSentences(fault.remedy, describeChoices(stack.id, failed, aftermath)),
+  })
   // A followed change has problems of its own, which last until it is fixed.
-  if (!failed || !revision || revision.actor.kind === 'follower') return newestRevisionFault(tx, stack, nowMs)
-  const [newest = revision] = stack.revisions.slice(-1)
-  const isBack = failed.rollback === 'completed' && failed.reason === ''
-  if (isBack && nowMs - (newest.endedAtMs ?? 0) >= rollbackShownMs) return undefined
-  const fault = newestRevisionFault(tx, { ...stack, revisions: [revision] }, nowMs, newest !== revision)
+  if (!failed || !revision || revision.actor.kind === 'follower') {
+    const fault = newestRevisionFault(tx, stack, nowMs, { isBroken })
+    if (!fault || !aftermath?.Verdict) return fault
+    const isRollback = isUndoActor(newest.actor) || (newest.cause === 'rollback' && newest.outcome === 'failed')
+    const target = newest.rollbackTo === undefined ? '' : ` to revision ${newest.rollbackTo}`
+    if (isRollback) return withAdvice(fault, `Stack ${stack.id} was rolled back${target}.`, verdict)
+    // The reason for a commit's failure has the verdict already.
+    const full = withAdvice(fault, fault.message, !isGitFollower(newest.actor) && verdict)
+    return awaitsVerdict(newest, nowMs) ? { ...full, level: 'warning', isPassing: true } : full
+  }
+  const isBack = failed.Rollback !== 'pending' && failed.Reason === ''
+  if (isBack && failed.Rollback === 'completed' && nowMs - (newest.endedAtMs ?? 0) >= rollbackShownMs) return undefined
+  const own = { ...stack, revisions: [revision] }
+  const fault = newestRevisionFault(tx, own, nowMs, { isUndone: newest !== revision, isBroken })
   if (!fault) return undefined
   // The first alert is to say how it has ended.
-  if (failed.rollback === 'pending' && nowMs - (revision.endedAtMs ?? 0) < rollbackWaitMaxMs)
+  if (failed.Rollback === 'pending' && nowMs - (revision.endedAtMs ?? 0) < rollbackWaitMaxMs)
     return { ...fault, level: 'warning', isPassing: true, message: `${fault.message} The swarm is rolling it back.` }
-  const json = encodeFailedDeployment(failed)
-  const ofRollback = failed.rollback === 'failed' && newest !== revision ? failureOfRevision(newest) : undefined
-  const sentences = [
+  return withAdvice(
+    fault,
     fault.message,
-    isBack && `The stack was rolled back to revision ${failed.target}.`,
-    ofRollback && `Its rollback failed too: ${describeRevisionFailure(ofRollback)}`,
-    failed.reason,
-    failed.reason !== '' && describeLeftServices(json),
-  ]
-  const remedy = [fault.remedy, describeChoices(stack.id, json)].filter(Boolean).join(' ')
-  return { ...fault, message: sentences.filter(Boolean).join(' '), remedy }
+    isBack && `The stack was rolled back to revision ${failed.Target}.`,
+    verdict,
+    failed.Reason,
+    failed.Reason !== '' && describeLeftServices(failed),
+  )
 }
 
-/** With `isUndone`, the leader's rollback has followed the revision, and has cleared the status of the updates. */
-function newestRevisionFault(tx: ReadTx, { id, revisions }: Stack, nowMs: number, isUndone = false): Fault | undefined {
+/** The first alert is to say whether the stack works again. */
+function awaitsVerdict(newest: StoredRevision, nowMs: number): boolean {
+  return awaitsRecheck(newest) && nowMs - (newest.endedAtMs ?? 0) < rollbackWaitMaxMs
+}
+
+/**
+ * With `isUndone`, the leader's rollback has followed the revision, and has cleared the status of the updates. With
+ * `isBroken`, the stack does not work after a rollback, which time does not mend.
+ */
+function newestRevisionFault(
+  tx: ReadTx,
+  { id, revisions }: Stack,
+  nowMs: number,
+  { isUndone = false, isBroken = false },
+): Fault | undefined {
   const last = revisions.at(-1)
-  const isRolledBack = last?.outcome === 'rolled_back' && nowMs - (last.endedAtMs ?? 0) < rollbackShownMs
-  if (!last || !(hasOwnFault(last) || isRolledBack)) return undefined
+  const isRolledBack = last?.outcome === 'rolled_back' && (isBroken || nowMs - (last.endedAtMs ?? 0) < rollbackShownMs)
+  if (!last || !(hasOwnFault(last) || isRolledBack || isBroken)) return undefined
   // Deploying the earlier file again adds no revision, but clears the status of the update.
   if (
     isRolledBack &&
     !isUndone &&
+    !isBroken &&
     !tx.list('service').some(({ spec, updateStatus }) => spec.labels[stackLabel] === id && updateStatus?.rollbackReason)
   )
     return undefined

@@ -1,16 +1,15 @@
 /* Finds what a stack runs after a failed deployment. Commands, problems, alerts and the dashboard all read this. */
 import { isUndoActor } from '#model/access/actor.js'
-import { isJobMode, UpdateState, type Service, type ServiceSpec } from '#model/service.js'
+import { isJobMode, type Service, type ServiceSpec } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
 import { mayEndWell, runsOrRestarts } from '#model/services/restart-policy.js'
 import type { FailedDeployment, RollbackState, ServiceAfterFailure } from '#model/stacks/failed-deployment.js'
 import { hasCompleted, type StoredRevision } from '#model/stacks/stack-record.js'
 import { TaskState } from '#model/task-state.js'
 import { isWanted, type Task } from '#model/task.js'
-import { findDefaultSnapshot, revisionOfSnapshot } from '../../stack-copies/rules/snapshot-choice.js'
-import { listSnapshots } from '../../stack-copies/rules/snapshots.js'
-import { followsMigration, isMigration } from '../../orchestrator/rules/migrations.js'
+import { isMigration } from '../../orchestrator/rules/migrations.js'
 import type { ReadTx } from '../../store/store.js'
+import { findAftermath } from './aftermath.js'
 import { isSameRevision, membersOf } from './members.js'
 import { objectsAt } from './stack-entries.js'
 import { findFailedRevision, isRollingBack } from './undo.js'
@@ -36,11 +35,8 @@ export function findFailedDeployment(tx: ReadTx, stack: string): FailedDeploymen
     ...removed.map((name): ServiceAfterFailure => ({ name, version: 'new', state: 'removed' })),
   ]
   const reason = revisions.at(-1)?.whyNotRolledBack ?? ''
-  const rollback = isRollingBack(tx, stack) ? 'pending' : judgeRollback(undo, reason, present)
-  const hasMigration = [...(failed?.values() ?? [])].some(({ service }) => service && followsMigration(service))
-  // Without a migration, the leader rolls back only if it finds the data unchanged.
-  const mayHaveWritten = hasMigration || reason !== '' || rollback === 'failed'
-  const dataTarget = mayHaveWritten ? findDataTarget(tx, stack, target ?? 0) : undefined
+  const rollback = isRollingBack(tx, stack) ? 'pending' : judgeRollback(undo, revisions.at(-1))
+  const dataTarget = findAftermath(tx, stack)?.snapshot?.target
   return {
     revision: failure.number,
     rollback,
@@ -51,27 +47,16 @@ export function findFailedDeployment(tx: ReadTx, stack: string): FailedDeploymen
   }
 }
 
-/** Undefined unless a revision after `target` has begun with a snapshot. */
-function findDataTarget(tx: ReadTx, stack: string, target: number): number | undefined {
-  const wasRisky = listSnapshots(tx, stack).some(
-    ({ state, beforeRevision }) => state === 'kept' && beforeRevision > target,
-  )
-  const snapshot = wasRisky ? findDefaultSnapshot(tx, stack) : undefined
-  return snapshot?.state === 'kept' ? revisionOfSnapshot(snapshot) : undefined
-}
-
 /** Whether the task runs what the spec asks for. A restart or a new login makes no other version. */
 export function isOfVersion(task: Pick<Task, 'spec'>, spec: ServiceSpec | undefined): boolean {
   return spec !== undefined && isSameRevision({ ...spec, task: task.spec }, spec)
 }
 
-function judgeRollback(undo: StoredRevision | undefined, reason: string, services: readonly Service[]): RollbackState {
+function judgeRollback(undo: StoredRevision | undefined, failed: StoredRevision | undefined): RollbackState {
   if (undo) return hasCompleted(undo) ? 'completed' : 'failed'
-  if (reason !== '') return 'none'
+  if (failed?.whyNotRolledBack) return 'none'
   // The services have gone back by their own failure action.
-  return services.some(({ updateStatus }) => updateStatus?.state === UpdateState.rollbackPaused)
-    ? 'failed'
-    : 'completed'
+  return failed?.afterRollback?.proof ? 'completed' : 'failed'
 }
 
 function isMeantToRun(tx: ReadTx, service: Service): boolean {

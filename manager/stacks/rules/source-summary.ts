@@ -5,9 +5,11 @@ import { withoutOutput } from '#model/monitoring/failure.js'
 import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
 import { publicText } from '#model/monitoring/public-text.js'
+import { describeVerdict, encodeAftermath } from '#model/stacks/aftermath.js'
 import { runningBuildOf } from '#model/stacks/source-build.js'
 import type { StoredRevision } from '#model/stacks/stack-record.js'
 import type { SourceHead, SourceState, SourceSummary, StackSource } from '#model/stacks/stack-source.js'
+import { findAftermath } from './aftermath.js'
 import { findDecidingRevision, judgeApplied } from './source.js'
 import { isRollingBack } from './undo.js'
 import { findRunning } from './running.js'
@@ -53,15 +55,17 @@ export function explainHead(tx: ReadTx, source: StackSource): string {
   return explainRevision(tx, source, findDecidingRevision(tx, source))
 }
 
-/** Says why a commit's revision has failed, and names the services whose changes were not rolled back. */
+/** Says why a commit's revision has failed, which services were not rolled back, and whether the stack works again. */
 export function explainRevision(tx: ReadTx, source: StackSource, revision: StoredRevision | undefined): string {
   const failure = revision && failureOfRevision(revision)
   const differences = isRollingBack(tx, source.id) ? [] : (findRunning(tx, source)?.differences ?? [])
   const stayed = differences.flatMap(({ service, commit }) => (commit && commit === revision?.commit ? service : []))
+  const aftermath = findAftermath(tx, source.id)
   const sentences = [
     failure && describeRevisionFailure(withoutOutput(failure)),
     stayed.length > 0 && `The changes to ${listSome(stayed, namedMax)} are still in place.`,
     stayed.length > 0 && revision?.whyNotRolledBack,
+    describeVerdict(source.id, aftermath && encodeAftermath(aftermath)),
   ]
   return sentences.filter(Boolean).join(' ')
 }

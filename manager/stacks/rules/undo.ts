@@ -1,8 +1,6 @@
 /* Decides which revisions the leader rolls back by itself, and to which revision. */
 import { isUndoActor } from '#model/access/actor.js'
-import { UpdateState } from '#model/service.js'
 import { mayReturnTo, type Stack, type StoredRevision } from '#model/stacks/stack-record.js'
-import { membersOf } from './members.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** A revision that has not worked, and that the leader rolls back while it is its stack's newest. */
@@ -44,10 +42,13 @@ export function isRollingBack(tx: ReadTx, stack: string): boolean {
   const last = tx.get('stack', stack)?.revisions.at(-1)
   if (!last) return false
   if (isUndoActor(last.actor)) return last.outcome === 'running'
-  if (awaitsRollback(tx, stack)) return true
-  return (
-    isUndoneOnFailure(last) &&
-    last.outcome === 'rolled_back' &&
-    membersOf(tx, stack, 'service').some(({ updateStatus }) => updateStatus?.state === UpdateState.rollbackStarted)
-  )
+  return awaitsRollback(tx, stack) || (isUndoneOnFailure(last) && awaitsRecheck(last))
 }
+
+/** Whether services have left the revision by their own failure action, which makes no new revision. */
+export function hasGoneBackItself({ outcome, whyNotRolledBack }: StoredRevision): boolean {
+  return outcome === 'rolled_back' || whyNotRolledBack === ''
+}
+
+/** Whether the judge has yet to say how that has ended. It does so only for a stack's newest revision. */
+export const awaitsRecheck = (last: StoredRevision): boolean => hasGoneBackItself(last) && !last.afterRollback

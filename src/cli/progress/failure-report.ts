@@ -82,7 +82,7 @@ function describeStartFailure(service: SwarmService, failure: Failure, taskName:
 function describeNextStep(service: SwarmService, setback: Setback, failure: Failure): string {
   const name = service.Spec?.Name ?? service.ID ?? ''
   if (setback.kind === 'rolled-back')
-    return `${setback.isOver ? 'The service runs as before. ' : ''}Use \`skep service ps ${name}\` to see the tasks that failed.`
+    return `${setback.isOver ? 'The earlier version runs again. ' : ''}Use \`skep service ps ${name}\` to see the tasks that failed.`
   if (!isUpdateFailure(failure)) return describeRemedy(failure) ?? `Use \`skep service ps ${name}\` to see its tasks.`
   const mayGoBack =
     failure.kind === 'update-paused' && failure.refusal === undefined && service.PreviousSpec !== undefined

@@ -2,6 +2,7 @@ import { durationAtMost } from '#base/human-duration.js'
 import { onAbort } from '#base/abort.js'
 import { delay, withTimeout } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
+import { adviseAfterFailover, describeFailoverVerdict } from '#model/data/failover-verdicts.js'
 import { asideName, keptAsideLabel, keptUntilLabel } from '#model/data/kept-volume.js'
 import {
   copiedShare,
@@ -17,6 +18,7 @@ import {
   type VolumeMoveJson,
 } from '#model/data/volume-move-json.js'
 import { proceedRemedy } from '#model/hosts/node-members.js'
+import { isFailing } from '#model/stacks/recheck.js'
 import { ProgressLines } from './lines.js'
 import type { Context, OutputStream } from '../context.js'
 import { errorText } from '../errors.js'
@@ -34,7 +36,7 @@ const cleanUpMaxMs = 10_000
 /** How a move has ended, for the user. */
 interface MoveOutcome {
   move: VolumeMoveJson
-  /** Whether the volumes have moved, and their tasks run. */
+  /** Whether the volumes have moved, and their tasks run. After a failover, it is the leader's verdict. */
   succeeded: boolean
   text: string
 }
@@ -143,6 +145,14 @@ function outcomeOfDone(move: VolumeMoveDetails, waitedMs: number): MoveOutcome |
   const moved = takeover
     ? `Promoted ${move.Volumes.join(', ')} on ${move.TargetName}, as of ${takeover.AsOf}, with up to ${durationAtMost(takeover.LostSeconds)} of writes lost`
     : describeMoved(move)
+  const verdicts = move.Verdicts ?? []
+  const said = verdicts.map((one) => `\n${describeFailoverVerdict(one)}`).join('')
+  const failing = verdicts.find(isFailing)
+  if (failing) return { move, succeeded: false, text: `${moved}.${said} ${adviseAfterFailover(failing)}` }
+  const open = verdicts.filter(({ Outcome }) => Outcome === 'running')
+  if (verdicts.length > 0 && open.length === 0) return { move, succeeded: true, text: `${moved}.${said}` }
+  // A script has to get on to the other volumes that the stack waits for. Until then, only the tasks can be judged.
+  if (open.some(({ AwaitedVolumes }) => AwaitedVolumes.length === 0)) return undefined
   const tasks = [...new Map(move.Tasks.map((task) => [task.Name, task])).values()]
   const stopped = tasks.find(({ State }) => State !== 'running')
   if (stopped) {
@@ -156,7 +166,7 @@ function outcomeOfDone(move: VolumeMoveDetails, waitedMs: number): MoveOutcome |
     return { move, succeeded: false, text: `${moved}, but ${Name} ${state}. ${remedy}` }
   }
   if (!takeover && !move.CleanedUp && waitedMs < cleanUpMaxMs) return undefined
-  return { move, succeeded: true, text: `${moved}.${describePause(move, tasks)}` }
+  return { move, succeeded: true, text: `${moved}.${describePause(move, tasks)}${said}` }
 }
 
 function describeMoved({ Volumes, SourceName, TargetName, Directory }: VolumeMoveJson): string {

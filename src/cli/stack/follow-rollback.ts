@@ -1,13 +1,19 @@
+import { kindOf } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
+import { decodeFailure } from '#model/monitoring/failure-json.js'
+import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
 import { StartCondition } from '#model/service.js'
 import type { AppliedChangesJson } from '#model/stacks/change-plan.js'
+import type { ProofJson } from '#model/stacks/proof.js'
 import type { Context } from '../context.js'
 import { ExitError } from '../errors.js'
 import { isJob } from '../progress/task-states.js'
 import type { WaitFlags } from '../progress/wait-flags.js'
+import { escapeInLines } from '../terminal-text.js'
 import { followApplied, followStack } from './apply.js'
-import { describeWayOut } from './follow-undo.js'
+import { findStack } from './defaults.js'
+import { describeAftermath } from './follow-undo.js'
 import { listStackServices } from './names.js'
 import { inStartOrder } from './service-order.js'
 
@@ -33,19 +39,50 @@ export async function followRollback(
     }),
   )
   const deployed = { stack, specs: inStartOrder(specs, new Map()), applied, rollouts }
-  if (!flags.detach) {
-    try {
-      await followApplied(context, deployed, flags)
-      await checkNoneIsDown(context, stack)
-    } catch (thrown) {
-      if (!(thrown instanceof ExitError) || thrown.code !== 1) throw thrown
-      throw new ExitError(1, `${thrown.message}\n${describeWayOut(stack)}`)
-    }
+  if (flags.detach) return followStack(context, deployed, flags)
+  try {
+    await followApplied(context, deployed, flags)
+    const proof = await readProof(context, stack, applied.Revision)
+    if (proof && !flags.quiet) context.stdout.write(`After the rollback, ${stack} has ${proof.Text}.\n`)
+  } catch (thrown) {
+    if (!(thrown instanceof ExitError) || thrown.code !== 1) throw thrown
+    throw new ExitError(1, [thrown.message, await describeWayOut(context, stack, applied)].filter(Boolean).join('\n'))
   }
   return followStack(context, deployed, { ...flags, detach: true })
 }
 
-/** A service that the rollback has not changed keeps its verdict, although it may have failed since. */
+/** A rollback that finds nothing to change has no revision, so the judge is asked. Undefined with a leader of 0.5.0. */
+async function readProof(context: Context, stack: string, number: number | undefined): Promise<ProofJson | undefined> {
+  const { stacks } = context.api
+  const own = (await findStack(context.api, stack))?.Revisions.find((one) => one.Number === number)
+  if (own?.Proof) return own.Proof
+  // It waits at a canary.
+  if (own?.Outcome === 'running') return undefined
+  const verdict = await stacks.verdict(stack, { isPatient: false }).catch((thrown: unknown) => {
+    if (kindOf(thrown) !== 'unsupported' && kindOf(thrown) !== 'forbidden') throw thrown
+  })
+  if (!verdict) await checkNoneIsDown(context, stack)
+  else if (!verdict.Proof) {
+    const reason = verdict.Failure ? describeRevisionFailure(decodeFailure(verdict.Failure)) : verdict.Message
+    throw new ExitError(1, escapeInLines(`Stack ${stack} does not work: ${reason}`))
+  }
+  return verdict?.Proof
+}
+
+async function describeWayOut(context: Context, stack: string, applied: AppliedChangesJson): Promise<string> {
+  const found = await findStack(context.api, stack).catch(() => undefined)
+  const newest = found?.Revisions.at(-1)
+  const isOwn = newest?.Number === (applied.Revision ?? newest?.Number)
+  // The wait has reported on a rollback that the services have taken back by their own failure action.
+  if (isOwn && newest?.Outcome === 'rolled_back' && newest.AfterRollback) return ''
+  if (isOwn && found?.Aftermath?.Verdict?.Outcome === 'failed') return describeAftermath(found)
+  return [
+    `Stack ${stack} is not known to work after the rollback, which undoes no changes to data.`,
+    `If the earlier version cannot use the data, deploy a corrected version or restore a backup. For other revisions, see \`skep stack history ${stack}\`.`,
+  ].join('\n')
+}
+
+/** A leader of 0.5.0 does not judge a service that the rollback has not changed, although it may have failed since. */
 async function checkNoneIsDown({ api }: Context, stack: string): Promise<void> {
   const isDown = (service: SwarmService): boolean => {
     const { RunningTasks: running = 0, DesiredTasks: desired = 0 } = service.ServiceStatus ?? {}

@@ -1,8 +1,9 @@
 /** Waiting for a deployment that the leader rolls back if it fails. */
 import { delay } from '#base/clock.js'
 import { failureOfRevisionJson, describeRevisionMessage } from '#model/monitoring/failure-of-json.js'
+import { describeLeftBehind, describeVerdict } from '#model/stacks/aftermath.js'
 import { describeChoices, describeService, type FailedDeploymentJson } from '#model/stacks/failed-deployment.js'
-import type { RevisionJson, StackJson } from '#model/stacks/stack-history.js'
+import type { StackJson } from '#model/stacks/stack-history.js'
 import type { Context } from '../context.js'
 import { ExitError } from '../errors.js'
 import { endingSignals } from '../progress/converge.js'
@@ -32,10 +33,21 @@ export async function followWithUndo(
   } catch (thrown) {
     if (own === undefined || !(thrown instanceof ExitError) || thrown.code !== 1) throw thrown
     const found = await waitForDecision(context, stack, own, endMs, flags.quiet === true)
+    if (!found) throw thrown
     // The report on the services advises rollbacks of single services, which is right only if the leader makes none.
-    if (!found?.FailedDeployment) throw thrown
+    if (!found.FailedDeployment) throw new ExitError(1, `${thrown.message}\n${describeAftermath(found)}`)
     throw new ExitError(1, escapeInLines((await report(context, found, found.FailedDeployment)).join('\n')))
   }
+}
+
+/** Says whether the stack works after a rollback that the leader has not made, and if not, what helps. */
+export function describeAftermath({ Name: stack, Aftermath: aftermath }: StackJson): string {
+  const lines = [
+    describeVerdict(stack, aftermath),
+    describeLeftBehind(aftermath),
+    describeChoices(stack, undefined, aftermath),
+  ]
+  return escapeInLines(lines.filter(Boolean).join('\n'))
 }
 
 /** The lines that say what each service runs. */
@@ -51,7 +63,7 @@ async function findOpenRevision({ api }: Context, stack: string): Promise<number
   return newest?.Outcome === 'running' ? newest.Number : undefined
 }
 
-/** The stack once the leader is done with the revision, or the wait has to end. Undefined if it does not roll that back. */
+/** The stack once the leader is done with the revision, or the wait has to end. Undefined if nothing rolls that back. */
 async function waitForDecision(
   context: Context,
   stack: string,
@@ -74,44 +86,39 @@ async function waitForDecision(
       continue
     }
     answeredAtMs = clock.monotonicMs()
-    if (read.FailedDeployment?.Revision !== number) return undefined
-    if (read.FailedDeployment.Rollback !== 'pending' || answeredAtMs >= untilMs) return read
+    const { FailedDeployment: failed, Revisions: revisions } = read
+    const ofServices = revisions.at(-1)?.Number === number ? revisions.at(-1)?.AfterRollback : undefined
+    if (failed?.Revision !== number && !ofServices) return undefined
+    const isPending = failed?.Rollback === 'pending' || ofServices?.Outcome === 'running'
+    if (!isPending || answeredAtMs >= untilMs) return read
     if (!found && !quiet) stdout.write(`Revision ${number} has failed. Waiting for the swarm to roll ${stack} back\n`)
     found = read
   }
 }
 
 async function report(context: Context, found: StackJson, failed: FailedDeploymentJson): Promise<string[]> {
-  const { Name: stack, Revisions: revisions } = found
-  const explain = async (headline: string, revision: RevisionJson | undefined): Promise<string[]> =>
-    revision
-      ? [
-          `${headline}: ${describeRevisionMessage(revision)}`,
-          ...(await readOutput(context, failureOfRevisionJson(revision))),
-        ]
-      : []
+  const { Name: stack, Revisions: revisions, Aftermath: aftermath } = found
   const own = revisions.find((one) => one.Number === failed.Revision)
   const undo = revisions.find((one) => one.Number === failed.Revision + 1)
+  const isPending = failed.Rollback === 'pending'
+  const verdict = isPending ? '' : describeVerdict(stack, aftermath)
+  const hasUndoFailed = undo !== undefined && failed.Rollback === 'failed'
   const lines = [
-    ...(await explain(`The deployment of ${stack} failed`, own)),
-    ...(failed.Rollback === 'failed' ? await explain('Its rollback failed too', undo) : []),
+    own && `The deployment of ${stack} failed: ${describeRevisionMessage(own)}`,
+    ...(await readOutput(context, own && failureOfRevisionJson(own))),
     describeDecision(stack, failed),
+    // A leader of 0.5.0 has only the rollback's revision.
+    verdict || (hasUndoFailed && `Its rollback failed too: ${describeRevisionMessage(undo)}`),
+    ...(hasUndoFailed ? await readOutput(context, failureOfRevisionJson(undo)) : []),
     ...listWhatRuns(failed),
-    failed.Rollback === 'failed' ? describeWayOut(stack) : '',
-    failed.Rollback !== 'failed' || failed.DataTarget !== undefined ? describeChoices(stack, failed) : '',
+    !isPending && describeLeftBehind(aftermath, { namesServices: false }),
+    describeChoices(stack, failed, aftermath),
   ]
-  return lines.filter(Boolean)
+  return lines.flatMap((line) => line || [])
 }
 
 function describeDecision(stack: string, { Rollback: rollback, Reason: reason, Target }: FailedDeploymentJson): string {
   if (rollback === 'pending') return `Stopped waiting. The rollback goes on: see "skep stack history ${stack}".`
   if (reason !== '') return `Stack ${stack} was ${rollback === 'none' ? 'not' : 'only partly'} rolled back. ${reason}`
-  return rollback === 'failed' ? '' : `Stack ${stack} was rolled back to revision ${Target}.`
-}
-
-export function describeWayOut(stack: string): string {
-  return [
-    `Stack ${stack} is not known to work after the rollback, which undoes no changes to data.`,
-    `If the earlier version cannot use the data, deploy a corrected version or restore a backup. For other revisions, see \`skep stack history ${stack}\`.`,
-  ].join('\n')
+  return `Stack ${stack} was rolled back to revision ${Target}.`
 }

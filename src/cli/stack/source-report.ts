@@ -4,6 +4,7 @@ import { failureOfRevisionJson } from '#model/monitoring/failure-of-json.js'
 import type { SourceJson } from '#model/stacks/source-requests.js'
 import { describeCommit, hasDrifted, restoreRemedy, retryRemedy, rollbackRemedy } from '#model/stacks/source-text.js'
 import { shortCommit } from '#model/stacks/stack-source.js'
+import { describeLeftBehind } from '#model/stacks/aftermath.js'
 import { describeChoices } from '#model/stacks/failed-deployment.js'
 import type { Context } from '../context.js'
 import { ExitError } from '../errors.js'
@@ -112,12 +113,14 @@ async function readFailedOutput(context: Context, stack: string, number: number)
   return readOutput(context, revision && failureOfRevisionJson(revision))
 }
 
-/** Says which services are up, unless the whole stack has gone back, and how to return to a snapshot. */
+/** Says which services are up, unless the whole stack has gone back and works, and how to return to a snapshot. */
 async function readLeftServices({ api }: Context, stack: string): Promise<string[]> {
-  const failed = (await api.stacks.inspect(stack).catch(() => undefined))?.FailedDeployment
+  const { FailedDeployment: failed, Aftermath: aftermath } =
+    (await api.stacks.inspect(stack).catch(() => undefined)) ?? {}
   if (!failed) return []
   const running = failed.Reason !== '' || failed.Rollback === 'failed' ? listWhatRuns(failed) : []
-  return failed.DataTarget === undefined ? running : [...running, describeChoices(stack, failed)]
+  const advice = failed.DataTarget === undefined ? '' : describeChoices(stack, failed, aftermath)
+  return [...running, describeLeftBehind(aftermath, { namesServices: false }), advice]
 }
 
 export function describeWaitingPlan(source: SourceJson): string {

@@ -3,6 +3,7 @@ import { humanSize } from '#base/byte-size.js'
 import { rfc3339 } from '#base/clock.js'
 import { shortDuration } from '#base/human-duration.js'
 import { isOldMembersApart } from '../monitoring/stored-text.js'
+import { encodeFailoverVerdict, type FailoverVerdictJson } from './failover-verdicts.js'
 import type { LeftDataJson } from './node-data-json.js'
 import {
   awaitsMembers,
@@ -38,6 +39,8 @@ export interface VolumeMoveJson {
   Warnings?: string[]
   /** Of a promotion or a restore. The target's data is as of `AsOf`. */
   Takeover?: { AsOf: string; LostSeconds: number; KeptAside: { Name: string; ChangedLater: boolean }[] }
+  /** Of a failover that is `done`: whether each stack that uses the volumes works again. */
+  Verdicts?: FailoverVerdictJson[]
 }
 
 /** What a promotion would do. Seconds are rounded up. */
@@ -128,6 +131,7 @@ export function encodeVolumeMove(move: VolumeMove): VolumeMoveJson {
         KeptAside: move.takeover.keptAside.map(({ name, hasChanged }) => ({ Name: name, ChangedLater: hasChanged })),
       },
     }),
+    ...(move.verdicts && { Verdicts: move.verdicts.list.map(encodeFailoverVerdict) }),
   }
 }
 

@@ -1,3 +1,4 @@
+import type { FailoverVerdict } from './failover-verdicts.js'
 import type { KeptVolume } from './kept-volume.js'
 import type { NodeId } from '../ids.js'
 import type { Meta } from '../object.js'
@@ -51,6 +52,8 @@ export interface VolumeMove {
   uncleanNodeIds: NodeId[]
   /** The targets of the same drain's earlier attempts to move these volumes. */
   triedNodeIds: NodeId[]
+  /** Set once a failover is `done`, unless a leader of 0.5.0 has ended it. The phase is only about the data. */
+  verdicts?: { list: FailoverVerdict[] }
 }
 
 /**

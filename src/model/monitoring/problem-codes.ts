@@ -280,6 +280,12 @@ export const problemCodes = {
     meaning: 'The move of a volume has failed or waits, or the promotion of a standby copy has left writes behind.',
     remedy: 'See "skep volume moves".',
   },
+  'failover-failed': {
+    section: 'services',
+    check: 'volume move',
+    meaning: 'A volume has failed over to another node, but its stack or service has not worked since.',
+    remedy: 'Fix the service that the message names.',
+  },
   'backup-late': {
     section: 'services',
     check: 'backup',

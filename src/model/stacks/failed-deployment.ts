@@ -1,4 +1,7 @@
 /** Describes a stack after a failed deployment, in the words that commands, problems and alerts share. */
+import { listSome } from '#base/list-some.js'
+import { namedMax, type AftermathJson } from './aftermath.js'
+import { isFailing } from './recheck.js'
 import { dataRollbackCommand } from './revision-snapshot.js'
 
 /**
@@ -23,7 +26,7 @@ export interface FailedDeployment {
   rollback: RollbackState
   /** The revision to go back to. Absent if none has worked. */
   target?: number
-  /** Set if the deployment may have changed data, and a snapshot leads back to this revision. */
+  /** Set if a snapshot has data that the deployment may have changed, and leads back to this revision. */
   dataTarget?: number
   /** Sentences that say why services have not gone back. Empty if all have. */
   reason: string
@@ -72,22 +75,43 @@ export function describeService({ Name, Version, State }: FailedDeploymentJson['
 
 /** The state of the services that a short message has to name: those that are not simply as before. */
 export function describeLeftServices({ Services: services }: FailedDeploymentJson): string {
-  const namedMax = 5
   const left = services.filter(({ Version, State }) => State !== 'up' || Version === 'new' || Version === 'both')
   const more = left.length > namedMax ? [`${left.length - namedMax} more are not as before.`] : []
   return [...left.slice(0, namedMax).map(describeService), ...more].join(' ')
 }
 
-/** Advises on the data and the services that have not gone back. Empty if all have, or the leader is not done. */
-export function describeChoices(stack: string, { Rollback, Target, DataTarget, Reason }: FailedDeploymentJson): string {
-  if (Rollback === 'pending') return ''
-  if (DataTarget !== undefined) {
-    const withoutData = Reason !== '' && Target !== undefined ? `${describeWaysOn(stack, Target)} ` : ''
-    return `${withoutData}The failed version may have changed the data. To return code and data to the moment before revision ${DataTarget + 1}, which drops all later writes, run "${dataRollbackCommand(stack, DataTarget)}".`
+/**
+ * Advises on what has not gone back. If the stack does not work after a rollback, that is one command. Empty if all has gone
+ * back and works, or the leader is not done. `failed` is absent after a user's rollback.
+ */
+export function describeChoices(
+  stack: string,
+  failed: FailedDeploymentJson | undefined,
+  aftermath: AftermathJson | undefined,
+): string {
+  if (failed?.Rollback === 'pending' || aftermath?.Verdict?.Outcome === 'running') return ''
+  const { Reason: reason = '', Target: target } = failed ?? {}
+  const dataTarget = aftermath?.Snapshot?.Target ?? failed?.DataTarget
+  // A leader of 0.5.0 does not name the data.
+  const data = listSome(aftermath?.Snapshot?.Data ?? ['the data'], namedMax)
+  const withData =
+    dataTarget !== undefined &&
+    `run "${dataRollbackCommand(stack, dataTarget)}". That returns the code and ${data} to the moment before revision ${dataTarget + 1}, and drops all later writes there.`
+  if (failed?.Rollback === 'failed' || (failed?.Rollback !== 'none' && isFailing(aftermath?.Verdict))) {
+    if (withData) return `If the earlier version cannot use the data as it is now, ${withData}`
+    if (reason !== '' && target !== undefined)
+      return `To take the other services back too, run "skep stack rollback --to ${target} ${stack}".`
+    const working = aftermath?.WorkingRevision
+    if (working !== undefined)
+      return `To return to revision ${working}, which has worked, run "skep stack rollback --to ${working} ${stack}".`
+    return 'No snapshot helps here. If the earlier version cannot use the data, deploy a corrected version or restore a backup.'
   }
-  if (Reason === '') return ''
-  if (Target === undefined) return 'Deploy a corrected version.'
-  return `${describeWaysOn(stack, Target)} That undoes no changes to data, so restore a backup first if the earlier version cannot read it.`
+  if (!failed) return ''
+  const withoutData = reason !== '' && target !== undefined ? `${describeWaysOn(stack, target)} ` : ''
+  if (withData) return `${withoutData}If the failed version has damaged the data, ${withData}`
+  if (reason === '') return ''
+  if (target === undefined) return 'Deploy a corrected version.'
+  return `${withoutData}That undoes no changes to data, so restore a backup first if the earlier version cannot read it.`
 }
 
 function describeWaysOn(stack: string, target: number): string {

@@ -17,7 +17,13 @@ export function describeSource({ URL: url, Branch: branch, Directory: directory 
   return `${url}${branch || directory ? `#${branch}` : ''}${directory && `:${directory}`}`
 }
 
-export function describeOutcome({ Outcome: outcome, HasWorked: hasWorked }: RevisionJson): string {
+export function describeOutcome({
+  Outcome: outcome,
+  HasWorked: hasWorked,
+  AfterRollback: after,
+}: RevisionJson): string {
+  if (outcome === 'rolled_back' && after && after.Outcome !== 'running')
+    return `rolled back, ${after.Proof ? 'works again' : 'does not work'}`
   if (outcome === 'failed' && hasWorked) return 'failed, then recovered'
   return outcome === 'running' ? 'in progress' : outcome.replace('_', ' ')
 }

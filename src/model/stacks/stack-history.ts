@@ -1,6 +1,8 @@
 import { describeActor, type Actor } from '../access/actor.js'
+import { encodeAftermath, type Aftermath, type AftermathJson } from './aftermath.js'
 import type { PlannedChange } from './change-plan.js'
 import { encodeFailedDeployment, type FailedDeployment, type FailedDeploymentJson } from './failed-deployment.js'
+import { encodeRecheck, type Recheck, type RecheckJson } from './recheck.js'
 import { encodeRevisionSnapshot, type RevisionSnapshot, type RevisionSnapshotJson } from './revision-snapshot.js'
 import { encodeHold, type StackHold, type StackHoldJson } from './stack-hold.js'
 import { encodeExpiry, type Expiry, type ExpiryJson } from './stack-lifetime.js'
@@ -70,6 +72,8 @@ export interface Revision {
    * Empty if nothing was left to roll back. Absent until the leader has decided, and after a rollback of the whole stack.
    */
   whyNotRolledBack?: string
+  /** Whether the stack works after this revision's automatic rollback. It is stored only if that has made no revision. */
+  afterRollback?: Recheck
   snapshot?: RevisionSnapshot
   /** The changes in one short line. */
   summary: string
@@ -107,6 +111,7 @@ export interface StackDetails {
   origin?: StackOrigin
   copy?: CopySummary
   failedDeployment?: FailedDeployment
+  aftermath?: Aftermath
   /** Oldest first. */
   revisions: Revision[]
   /** Where a rollback leads that names no revision. Absent if no earlier one has worked. */
@@ -141,6 +146,8 @@ export interface RevisionJson {
   FaultOrigin?: FaultOrigin
   /** The reason why the leader has rolled back only a part of this failed revision, or none of it. */
   WhyNotRolledBack?: string
+  /** Whether the stack works after the automatic rollback of this revision. */
+  AfterRollback?: RecheckJson
   /** The data from just before it. Only a request for this one revision asks the nodes whether they still have it. */
   Snapshot?: RevisionSnapshotJson
   Summary: string
@@ -175,6 +182,8 @@ export interface StackJson {
   Copy?: CopySummaryJson
   /** Present after a failed deployment that the swarm rolls back by itself, until the next deployment. */
   FailedDeployment?: FailedDeploymentJson
+  /** Present after such a deployment, and after any rollback without data, until the next revision. */
+  Aftermath?: AftermathJson
   Revisions: RevisionJson[]
   RollbackTo?: number
   WhyNoHistory?: string
@@ -197,6 +206,7 @@ export function encodeStack(stack: StackDetails): StackJson {
     ...(stack.hasDefaults && { Defaults: true }),
     ...(stack.origin && { Origin: encodeOrigin(stack.origin) }),
     ...(stack.failedDeployment && { FailedDeployment: encodeFailedDeployment(stack.failedDeployment) }),
+    ...(stack.aftermath && { Aftermath: encodeAftermath(stack.aftermath) }),
     Revisions: stack.revisions.map(encodeRevision),
     ...(stack.rollbackTo !== undefined && { RollbackTo: stack.rollbackTo }),
     ...(stack.whyNoHistory !== undefined && { WhyNoHistory: stack.whyNoHistory }),
@@ -235,6 +245,7 @@ function encodeRevision(revision: Revision): RevisionJson {
     ...proofFields(revision),
     ...(revision.faultOrigin && { FaultOrigin: revision.faultOrigin }),
     ...(revision.whyNotRolledBack && { WhyNotRolledBack: revision.whyNotRolledBack }),
+    ...(revision.afterRollback && { AfterRollback: encodeRecheck(revision.afterRollback) }),
     ...(revision.snapshot && { Snapshot: encodeRevisionSnapshot(revision.snapshot) }),
     Summary: revision.summary,
   }

@@ -10495,6 +10495,9 @@ export namespace skep {
             /** VolumeMove directory. */
             directory?: (string|null);
 
+            /** VolumeMove verdicts. */
+            verdicts?: (skep.v1.FailoverVerdicts.$Properties|null);
+
             /**
              * Creates a new VolumeMove instance using the specified properties.
              * @param [properties] Properties to set
@@ -10584,12 +10587,163 @@ export namespace skep {
                 /** VolumeMove directory */
                 directory?: (string|null);
 
+                /** VolumeMove verdicts */
+                verdicts?: (skep.v1.FailoverVerdicts.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a VolumeMove. */
             type $Shape = skep.v1.VolumeMove.$Properties;
+        }
+
+        /**
+         * Properties of a FailoverVerdicts.
+         * @deprecated Use skep.v1.FailoverVerdicts.$Properties instead.
+         */
+        interface IFailoverVerdicts extends skep.v1.FailoverVerdicts.$Properties {
+        }
+
+        /** Represents a FailoverVerdicts. */
+        class FailoverVerdicts {
+
+            /**
+             * Constructs a new FailoverVerdicts.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.FailoverVerdicts.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FailoverVerdicts list. */
+            list: skep.v1.FailoverVerdict.$Properties[];
+
+            /**
+             * Creates a new FailoverVerdicts instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FailoverVerdicts instance
+             */
+            static create(properties: skep.v1.FailoverVerdicts.$Shape): skep.v1.FailoverVerdicts & skep.v1.FailoverVerdicts.$Shape;
+            static create(properties?: skep.v1.FailoverVerdicts.$Properties): skep.v1.FailoverVerdicts;
+
+            /**
+             * Encodes the specified FailoverVerdicts message. Does not implicitly {@link skep.v1.FailoverVerdicts.verify|verify} messages.
+             * @param message FailoverVerdicts message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.FailoverVerdicts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FailoverVerdicts message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.FailoverVerdicts & skep.v1.FailoverVerdicts.$Shape} FailoverVerdicts
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FailoverVerdicts & skep.v1.FailoverVerdicts.$Shape;
+        }
+
+        namespace FailoverVerdicts {
+
+            /** Properties of a FailoverVerdicts. */
+            interface $Properties {
+
+                /** FailoverVerdicts list */
+                list?: (skep.v1.FailoverVerdict.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FailoverVerdicts. */
+            type $Shape = skep.v1.FailoverVerdicts.$Properties;
+        }
+
+        /**
+         * Properties of a FailoverVerdict.
+         * @deprecated Use skep.v1.FailoverVerdict.$Properties instead.
+         */
+        interface IFailoverVerdict extends skep.v1.FailoverVerdict.$Properties {
+        }
+
+        /** Represents a FailoverVerdict. */
+        class FailoverVerdict {
+
+            /**
+             * Constructs a new FailoverVerdict.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.FailoverVerdict.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FailoverVerdict kind. */
+            kind: string;
+
+            /** FailoverVerdict name. */
+            name: string;
+
+            /** FailoverVerdict verdict. */
+            verdict?: (skep.v1.Recheck.$Properties|null);
+
+            /** FailoverVerdict awaitedVolumes. */
+            awaitedVolumes: string[];
+
+            /**
+             * Creates a new FailoverVerdict instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FailoverVerdict instance
+             */
+            static create(properties: skep.v1.FailoverVerdict.$Shape): skep.v1.FailoverVerdict & skep.v1.FailoverVerdict.$Shape;
+            static create(properties?: skep.v1.FailoverVerdict.$Properties): skep.v1.FailoverVerdict;
+
+            /**
+             * Encodes the specified FailoverVerdict message. Does not implicitly {@link skep.v1.FailoverVerdict.verify|verify} messages.
+             * @param message FailoverVerdict message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.FailoverVerdict.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FailoverVerdict message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.FailoverVerdict & skep.v1.FailoverVerdict.$Shape} FailoverVerdict
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FailoverVerdict & skep.v1.FailoverVerdict.$Shape;
+        }
+
+        namespace FailoverVerdict {
+
+            /** Properties of a FailoverVerdict. */
+            interface $Properties {
+
+                /** FailoverVerdict kind */
+                kind?: (string|null);
+
+                /** FailoverVerdict name */
+                name?: (string|null);
+
+                /** FailoverVerdict verdict */
+                verdict?: (skep.v1.Recheck.$Properties|null);
+
+                /** FailoverVerdict awaitedVolumes */
+                awaitedVolumes?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FailoverVerdict. */
+            type $Shape = skep.v1.FailoverVerdict.$Properties;
         }
 
         /**
@@ -12832,6 +12986,9 @@ export namespace skep {
             /** Revision faultsBefore. */
             faultsBefore?: (skep.v1.FaultsBefore.$Properties|null);
 
+            /** Revision afterRollback. */
+            afterRollback?: (skep.v1.Recheck.$Properties|null);
+
             /**
              * Creates a new Revision instance using the specified properties.
              * @param [properties] Properties to set
@@ -12930,12 +13087,86 @@ export namespace skep {
                 /** Revision faultsBefore */
                 faultsBefore?: (skep.v1.FaultsBefore.$Properties|null);
 
+                /** Revision afterRollback */
+                afterRollback?: (skep.v1.Recheck.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Revision. */
             type $Shape = skep.v1.Revision.$Properties;
+        }
+
+        /**
+         * Properties of a Recheck.
+         * @deprecated Use skep.v1.Recheck.$Properties instead.
+         */
+        interface IRecheck extends skep.v1.Recheck.$Properties {
+        }
+
+        /** Represents a Recheck. */
+        class Recheck {
+
+            /**
+             * Constructs a new Recheck.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Recheck.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Recheck failure. */
+            failure?: (skep.v1.Failure.$Properties|null);
+
+            /** Recheck proof. */
+            proof?: (skep.v1.Findings.$Properties|null);
+
+            /**
+             * Creates a new Recheck instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Recheck instance
+             */
+            static create(properties: skep.v1.Recheck.$Shape): skep.v1.Recheck & skep.v1.Recheck.$Shape;
+            static create(properties?: skep.v1.Recheck.$Properties): skep.v1.Recheck;
+
+            /**
+             * Encodes the specified Recheck message. Does not implicitly {@link skep.v1.Recheck.verify|verify} messages.
+             * @param message Recheck message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Recheck.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Recheck message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Recheck & skep.v1.Recheck.$Shape} Recheck
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Recheck & skep.v1.Recheck.$Shape;
+        }
+
+        namespace Recheck {
+
+            /** Properties of a Recheck. */
+            interface $Properties {
+
+                /** Recheck failure */
+                failure?: (skep.v1.Failure.$Properties|null);
+
+                /** Recheck proof */
+                proof?: (skep.v1.Findings.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Recheck. */
+            type $Shape = skep.v1.Recheck.$Properties;
         }
 
         /**
@@ -31475,6 +31706,9 @@ export namespace skep {
             /** StackDetails copy. */
             copy?: (skep.v1.CopySummary.$Properties|null);
 
+            /** StackDetails aftermath. */
+            aftermath?: (skep.v1.Aftermath.$Properties|null);
+
             /**
              * Creates a new StackDetails instance using the specified properties.
              * @param [properties] Properties to set
@@ -31561,12 +31795,187 @@ export namespace skep {
                 /** StackDetails copy */
                 copy?: (skep.v1.CopySummary.$Properties|null);
 
+                /** StackDetails aftermath */
+                aftermath?: (skep.v1.Aftermath.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StackDetails. */
             type $Shape = skep.v1.StackDetails.$Properties;
+        }
+
+        /**
+         * Properties of an Aftermath.
+         * @deprecated Use skep.v1.Aftermath.$Properties instead.
+         */
+        interface IAftermath extends skep.v1.Aftermath.$Properties {
+        }
+
+        /** Represents an Aftermath. */
+        class Aftermath {
+
+            /**
+             * Constructs a new Aftermath.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Aftermath.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Aftermath verdict. */
+            verdict?: (skep.v1.Recheck.$Properties|null);
+
+            /** Aftermath keptServices. */
+            keptServices: string[];
+
+            /** Aftermath migrations. */
+            migrations: string[];
+
+            /** Aftermath data. */
+            data: string[];
+
+            /** Aftermath hasOutsideDatabase. */
+            hasOutsideDatabase: boolean;
+
+            /** Aftermath snapshot. */
+            snapshot?: (skep.v1.HelpfulSnapshot.$Properties|null);
+
+            /** Aftermath workingRevision. */
+            workingRevision?: (number|null);
+
+            /**
+             * Creates a new Aftermath instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Aftermath instance
+             */
+            static create(properties: skep.v1.Aftermath.$Shape): skep.v1.Aftermath & skep.v1.Aftermath.$Shape;
+            static create(properties?: skep.v1.Aftermath.$Properties): skep.v1.Aftermath;
+
+            /**
+             * Encodes the specified Aftermath message. Does not implicitly {@link skep.v1.Aftermath.verify|verify} messages.
+             * @param message Aftermath message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Aftermath.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Aftermath message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Aftermath & skep.v1.Aftermath.$Shape} Aftermath
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Aftermath & skep.v1.Aftermath.$Shape;
+        }
+
+        namespace Aftermath {
+
+            /** Properties of an Aftermath. */
+            interface $Properties {
+
+                /** Aftermath verdict */
+                verdict?: (skep.v1.Recheck.$Properties|null);
+
+                /** Aftermath keptServices */
+                keptServices?: (string[]|null);
+
+                /** Aftermath migrations */
+                migrations?: (string[]|null);
+
+                /** Aftermath data */
+                data?: (string[]|null);
+
+                /** Aftermath hasOutsideDatabase */
+                hasOutsideDatabase?: (boolean|null);
+
+                /** Aftermath snapshot */
+                snapshot?: (skep.v1.HelpfulSnapshot.$Properties|null);
+
+                /** Aftermath workingRevision */
+                workingRevision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an Aftermath. */
+            type $Shape = skep.v1.Aftermath.$Properties;
+        }
+
+        /**
+         * Properties of a HelpfulSnapshot.
+         * @deprecated Use skep.v1.HelpfulSnapshot.$Properties instead.
+         */
+        interface IHelpfulSnapshot extends skep.v1.HelpfulSnapshot.$Properties {
+        }
+
+        /** Represents a HelpfulSnapshot. */
+        class HelpfulSnapshot {
+
+            /**
+             * Constructs a new HelpfulSnapshot.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.HelpfulSnapshot.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HelpfulSnapshot target. */
+            target: number;
+
+            /** HelpfulSnapshot data. */
+            data: string[];
+
+            /**
+             * Creates a new HelpfulSnapshot instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns HelpfulSnapshot instance
+             */
+            static create(properties: skep.v1.HelpfulSnapshot.$Shape): skep.v1.HelpfulSnapshot & skep.v1.HelpfulSnapshot.$Shape;
+            static create(properties?: skep.v1.HelpfulSnapshot.$Properties): skep.v1.HelpfulSnapshot;
+
+            /**
+             * Encodes the specified HelpfulSnapshot message. Does not implicitly {@link skep.v1.HelpfulSnapshot.verify|verify} messages.
+             * @param message HelpfulSnapshot message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.HelpfulSnapshot.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HelpfulSnapshot message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.HelpfulSnapshot & skep.v1.HelpfulSnapshot.$Shape} HelpfulSnapshot
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HelpfulSnapshot & skep.v1.HelpfulSnapshot.$Shape;
+        }
+
+        namespace HelpfulSnapshot {
+
+            /** Properties of a HelpfulSnapshot. */
+            interface $Properties {
+
+                /** HelpfulSnapshot target */
+                target?: (number|null);
+
+                /** HelpfulSnapshot data */
+                data?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HelpfulSnapshot. */
+            type $Shape = skep.v1.HelpfulSnapshot.$Properties;
         }
 
         /**

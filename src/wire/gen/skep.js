@@ -15924,6 +15924,7 @@ export const skep = $root.skep = (() => {
             VolumeMove.prototype.triedNodeIds = $util.emptyArray;
             VolumeMove.prototype.takeover = null;
             VolumeMove.prototype.directory = null;
+            VolumeMove.prototype.verdicts = null;
 
             let $oneOfFields;
 
@@ -15998,6 +15999,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Takeover.encode(message.takeover, writer.uint32(146).fork(), _depth + 1).ldelim();
                 if (message.directory != null)
                     writer.uint32(154).string(message.directory);
+                if (message.verdicts != null)
+                    $root.skep.v1.FailoverVerdicts.encode(message.verdicts, writer.uint32(162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16186,6 +16189,12 @@ export const skep = $root.skep = (() => {
                             message._directory = "directory";
                             continue;
                         }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            message.verdicts = $root.skep.v1.FailoverVerdicts.decode(reader, reader.size(), $undefined, _depth + 1, message.verdicts);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -16204,6 +16213,213 @@ export const skep = $root.skep = (() => {
             };
 
             return VolumeMove;
+        })();
+
+        v1.FailoverVerdicts = (function() {
+
+            const FailoverVerdicts = function (properties) {
+                this.list = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            FailoverVerdicts.prototype.list = $util.emptyArray;
+
+            FailoverVerdicts.create = function(properties) {
+                return new FailoverVerdicts(properties);
+            };
+
+            FailoverVerdicts.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.list != null && message.list.length)
+                    for (let i = 0; i < message.list.length; ++i)
+                        $root.skep.v1.FailoverVerdict.encode(message.list[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            FailoverVerdicts.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.FailoverVerdicts();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.list && message.list.length))
+                                message.list = [];
+                            message.list.push($root.skep.v1.FailoverVerdict.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FailoverVerdicts;
+        })();
+
+        v1.FailoverVerdict = (function() {
+
+            const FailoverVerdict = function (properties) {
+                this.awaitedVolumes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            FailoverVerdict.prototype.kind = "";
+            FailoverVerdict.prototype.name = "";
+            FailoverVerdict.prototype.verdict = null;
+            FailoverVerdict.prototype.awaitedVolumes = $util.emptyArray;
+
+            FailoverVerdict.create = function(properties) {
+                return new FailoverVerdict(properties);
+            };
+
+            FailoverVerdict.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kind != null && message.kind !== "")
+                    writer.uint32(10).string(message.kind);
+                if (message.name != null && message.name !== "")
+                    writer.uint32(18).string(message.name);
+                if (message.verdict != null)
+                    $root.skep.v1.Recheck.encode(message.verdict, writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.awaitedVolumes != null && message.awaitedVolumes.length)
+                    for (let i = 0; i < message.awaitedVolumes.length; ++i)
+                        writer.uint32(34).string(message.awaitedVolumes[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            FailoverVerdict.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.FailoverVerdict();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.verdict = $root.skep.v1.Recheck.decode(reader, reader.size(), $undefined, _depth + 1, message.verdict);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.awaitedVolumes && message.awaitedVolumes.length))
+                                message.awaitedVolumes = [];
+                            message.awaitedVolumes.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FailoverVerdict;
         })();
 
         v1.Takeover = (function() {
@@ -19606,6 +19822,7 @@ export const skep = $root.skep = (() => {
             Revision.prototype.hasRun = null;
             Revision.prototype.faultOrigin = null;
             Revision.prototype.faultsBefore = null;
+            Revision.prototype.afterRollback = null;
 
             let $oneOfFields;
 
@@ -19730,6 +19947,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(426).string(message.faultOrigin);
                 if (message.faultsBefore != null)
                     $root.skep.v1.FaultsBefore.encode(message.faultsBefore, writer.uint32(434).fork(), _depth + 1).ldelim();
+                if (message.afterRollback != null)
+                    $root.skep.v1.Recheck.encode(message.afterRollback, writer.uint32(482).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -19921,6 +20140,12 @@ export const skep = $root.skep = (() => {
                             message.faultsBefore = $root.skep.v1.FaultsBefore.decode(reader, reader.size(), $undefined, _depth + 1, message.faultsBefore);
                             continue;
                         }
+                    case 60: {
+                            if (wireType !== 2)
+                                break;
+                            message.afterRollback = $root.skep.v1.Recheck.decode(reader, reader.size(), $undefined, _depth + 1, message.afterRollback);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -19939,6 +20164,98 @@ export const skep = $root.skep = (() => {
             };
 
             return Revision;
+        })();
+
+        v1.Recheck = (function() {
+
+            const Recheck = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Recheck.prototype.failure = null;
+            Recheck.prototype.proof = null;
+
+            Recheck.create = function(properties) {
+                return new Recheck(properties);
+            };
+
+            Recheck.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.failure != null)
+                    $root.skep.v1.Failure.encode(message.failure, writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.proof != null)
+                    $root.skep.v1.Findings.encode(message.proof, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Recheck.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Recheck();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.proof = $root.skep.v1.Findings.decode(reader, reader.size(), $undefined, _depth + 1, message.proof);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Recheck;
         })();
 
         v1.Findings = (function() {
@@ -48636,6 +48953,7 @@ export const skep = $root.skep = (() => {
             StackDetails.prototype.origin = null;
             StackDetails.prototype.failedDeployment = null;
             StackDetails.prototype.copy = null;
+            StackDetails.prototype.aftermath = null;
 
             let $oneOfFields;
 
@@ -48716,6 +49034,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.FailedDeployment.encode(message.failedDeployment, writer.uint32(402).fork(), _depth + 1).ldelim();
                 if (message.copy != null)
                     $root.skep.v1.CopySummary.encode(message.copy, writer.uint32(482).fork(), _depth + 1).ldelim();
+                if (message.aftermath != null)
+                    $root.skep.v1.Aftermath.encode(message.aftermath, writer.uint32(562).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -48876,6 +49196,12 @@ export const skep = $root.skep = (() => {
                             message.copy = $root.skep.v1.CopySummary.decode(reader, reader.size(), $undefined, _depth + 1, message.copy);
                             continue;
                         }
+                    case 70: {
+                            if (wireType !== 2)
+                                break;
+                            message.aftermath = $root.skep.v1.Aftermath.decode(reader, reader.size(), $undefined, _depth + 1, message.aftermath);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -48894,6 +49220,266 @@ export const skep = $root.skep = (() => {
             };
 
             return StackDetails;
+        })();
+
+        v1.Aftermath = (function() {
+
+            const Aftermath = function (properties) {
+                this.keptServices = [];
+                this.migrations = [];
+                this.data = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Aftermath.prototype.verdict = null;
+            Aftermath.prototype.keptServices = $util.emptyArray;
+            Aftermath.prototype.migrations = $util.emptyArray;
+            Aftermath.prototype.data = $util.emptyArray;
+            Aftermath.prototype.hasOutsideDatabase = false;
+            Aftermath.prototype.snapshot = null;
+            Aftermath.prototype.workingRevision = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Aftermath.prototype, "_workingRevision", {
+                get: $util.oneOfGetter($oneOfFields = ["workingRevision"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            Aftermath.create = function(properties) {
+                return new Aftermath(properties);
+            };
+
+            Aftermath.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.verdict != null)
+                    $root.skep.v1.Recheck.encode(message.verdict, writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.keptServices != null && message.keptServices.length)
+                    for (let i = 0; i < message.keptServices.length; ++i)
+                        writer.uint32(18).string(message.keptServices[i]);
+                if (message.migrations != null && message.migrations.length)
+                    for (let i = 0; i < message.migrations.length; ++i)
+                        writer.uint32(26).string(message.migrations[i]);
+                if (message.data != null && message.data.length)
+                    for (let i = 0; i < message.data.length; ++i)
+                        writer.uint32(34).string(message.data[i]);
+                if (message.hasOutsideDatabase != null && message.hasOutsideDatabase !== false)
+                    writer.uint32(40).bool(message.hasOutsideDatabase);
+                if (message.snapshot != null)
+                    $root.skep.v1.HelpfulSnapshot.encode(message.snapshot, writer.uint32(50).fork(), _depth + 1).ldelim();
+                if (message.workingRevision != null)
+                    writer.uint32(56).uint64(message.workingRevision);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Aftermath.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Aftermath();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.verdict = $root.skep.v1.Recheck.decode(reader, reader.size(), $undefined, _depth + 1, message.verdict);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.keptServices && message.keptServices.length))
+                                message.keptServices = [];
+                            message.keptServices.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.migrations && message.migrations.length))
+                                message.migrations = [];
+                            message.migrations.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.data && message.data.length))
+                                message.data = [];
+                            message.data.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasOutsideDatabase = value;
+                            else
+                                delete message.hasOutsideDatabase;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.snapshot = $root.skep.v1.HelpfulSnapshot.decode(reader, reader.size(), $undefined, _depth + 1, message.snapshot);
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            message.workingRevision = reader.uint64();
+                            message._workingRevision = "workingRevision";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Aftermath;
+        })();
+
+        v1.HelpfulSnapshot = (function() {
+
+            const HelpfulSnapshot = function (properties) {
+                this.data = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            HelpfulSnapshot.prototype.target = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            HelpfulSnapshot.prototype.data = $util.emptyArray;
+
+            HelpfulSnapshot.create = function(properties) {
+                return new HelpfulSnapshot(properties);
+            };
+
+            HelpfulSnapshot.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.target != null && (typeof message.target === "object" ? message.target.low || message.target.high : message.target !== 0))
+                    writer.uint32(8).uint64(message.target);
+                if (message.data != null && message.data.length)
+                    for (let i = 0; i < message.data.length; ++i)
+                        writer.uint32(18).string(message.data[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            HelpfulSnapshot.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.HelpfulSnapshot();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.target = value;
+                            else
+                                delete message.target;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.data && message.data.length))
+                                message.data = [];
+                            message.data.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return HelpfulSnapshot;
         })();
 
         v1.CopySummary = (function() {

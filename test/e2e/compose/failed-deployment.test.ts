@@ -46,7 +46,7 @@ describe('a deployment that fails on a real volume', function () {
   it('goes back if the version has only read its data, and changed the mode of its directory', async () => {
     const report = await deploy(1, 'chmod 775 /data; cat /data/index.html; echo no module named missing; exit 3')
     assert.match(report, /exited with code 3\.\nThe last lines of its log:\n {2}one\n {2}no module named missing\n/)
-    assert.match(report, /Stack shop was rolled back to revision 1\./)
+    assert.match(report, /rolled back to revision 1\.\nAfter the rollback, shop has started, and its site answers/)
     assert.match(report, /shop_web runs the earlier version\.\n {2}shop_worker runs the earlier version\.\n$/)
     await waitForSite()
   })

@@ -119,7 +119,10 @@ export function stopsOnDisconnect(): Promise<void> {
   })
 }
 
-/** Throws unless the standby copy takes over after the task has stopped, and the node then sets its data aside. */
+/**
+ * Throws unless the standby copy takes over after the task has stopped, the failover gets its verdict through a change of
+ * leader, and the node then sets its data aside.
+ */
 export function promotesAfterStop(): Promise<void> {
   const labels = { [CopyLabel.copies]: '2', [CopyLabel.promote]: 'auto' }
   const mounts: ContainerSpec['mounts'] = [
@@ -134,6 +137,13 @@ export function promotesAfterStop(): Promise<void> {
   ]
   return cutOff({ mounts, labels: { [stopOnDisconnectLabel]: '30s' } }, async (cluster, host, runsOn) => {
     await cluster.until('the task runs elsewhere', 120_000, () => runsOn() !== '' && runsOn() !== host.name)
+    const readVerdict = () => cluster.leader?.store.view().list('volumeMove')[0]?.verdicts?.list[0]?.verdict
+    assert.deepEqual(readVerdict(), {})
+    const leader = must(cluster.hosts[0], 'the first host is the manager')
+    leader.kill()
+    leader.start()
+    await cluster.until('the next leader proves that the service works', 60_000, () => Boolean(readVerdict()?.proof))
+    assert.equal(readVerdict()?.failure, undefined)
     cluster.wire.heal()
     await cluster.until('the old data is set aside', 60_000, () => host.volumes.keptAside.length === 1)
   })

@@ -7,6 +7,7 @@ import { checkDrainMoves } from '#manager/data/moves/node-checks.js'
 import type { Control } from '#model/control.js'
 import type { AskNode } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import type { AskSites } from '#model/stacks/proof.js'
 import { currentRelease } from '#model/release.js'
 import { systemClock } from '#sys/system-clock.js'
 import { answerSnapshots } from '../data/snapshot-answers.js'
@@ -29,14 +30,15 @@ export async function startManagerDaemon(
   nodes: number,
   around: (control: Control) => Control = (control) => control,
   reviewer?: Reviewer,
+  askSites?: AskSites,
 ): Promise<ManagerDaemon> {
-  const manager = await TestManager.lead(nodes)
+  const manager = await TestManager.lead(nodes, 1, askSites)
   const { store, raft, clock, ids } = manager
   const images = { isComplete: true, holdersOf: (id: string) => manager.imageHolders.get(id) ?? [] }
   manager.askNode = answerSnapshots(clock, manager.askNode)
   const askNode: AskNode = (nodeId, kind, ...rest) =>
     (kind === questions.backupJob.kind ? manager.askNode : echoQuestion)(nodeId, kind, ...rest)
-  const { control } = controlFixture({ store, cluster: raft, clock, ids }, { images, askNode })
+  const { control } = controlFixture({ store, cluster: raft, clock, ids }, { images, askNode, askSites })
   const served = await serveManager(manager, around(control), reviewer)
   return {
     ...served,

@@ -7,6 +7,7 @@ import { Scope } from '#base/scope.js'
 import { splitWords } from '#base/words.js'
 import { isOpenProblem, type Problem } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
+import type { AskSites } from '#model/stacks/proof.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
@@ -38,8 +39,8 @@ export class AdvisedSwarm implements AsyncDisposable {
     }
   }
 
-  static async start(nodes = 1): Promise<AdvisedSwarm> {
-    const daemon = await startManagerDaemon(nodes)
+  static async start(nodes = 1, askSites?: AskSites): Promise<AdvisedSwarm> {
+    const daemon = await startManagerDaemon(nodes, undefined, undefined, askSites)
     const watched = new WatchedSwarm(daemon.manager)
     await watched.beginTerm()
     return new AdvisedSwarm(daemon, watched)

@@ -41,9 +41,10 @@ describe('the report on a failed deployment of a stack with the defaults', funct
     const report = await deploy(shop('bad:1', 'worker:2'), 1)
     assert.deepEqual(images(), ['web:1', 'worker:1'])
     assert.match(report, /The deployment of shop failed: .*web/)
-    const end = ['Stack shop was rolled back to revision 1.', 'What runs now:']
+    const verdict = report.match(/^After the rollback, shop has started.*$/m)?.[0]
+    const end = ['Stack shop was rolled back to revision 1.', verdict, 'What runs now:']
     const services = ['  shop_web runs the earlier version.', '  shop_worker runs the earlier version.', '']
-    assert.deepEqual(report.split('\n').slice(-5), [...end, ...services])
+    assert.deepEqual(report.split('\n').slice(-6), [...end, ...services])
     assert.doesNotMatch(report, /skep service (rollback|update)/)
     assert.match(await swarm.problem('deployment-failed'), /The stack was rolled back to revision 1\./)
     await deploy(shop('web:1', 'worker:1'), 0)
@@ -91,9 +92,9 @@ describe('the report on a failed deployment of a stack with the defaults', funct
     const report = await deploy(shop('bad:1', 'worker:2'), 1)
     assert.match(
       report,
-      /Its rollback failed too: [^]*shop_web is down, with the earlier version\.[^]*not known to work/,
+      /After the rollback, shop does not work: [^]*shop_web is down, with the earlier version\.[^]*No snapshot helps/,
     )
-    assert.match(await swarm.problem('deployment-failed'), /Its rollback failed too/)
+    assert.match(await swarm.problem('deployment-failed'), /After the rollback, shop does not work/)
   })
 
   it('has the output of a new service that the rollback has removed', async () => {

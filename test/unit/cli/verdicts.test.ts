@@ -226,7 +226,7 @@ for (const hasVerdicts of [true, false])
       const create = 'service create --no-resolve-image --name web --update-failure-action rollback good'
       assert.equal((await run(create, options)).code, 0)
       const { code, stderr } = await run('service update --no-resolve-image --image bad web', options)
-      assert.match(stderr, /^The update of web was rolled back\. web\.1 on [^]*The service runs as before/)
+      assert.match(stderr, /^The update of web was rolled back\. web\.1 on [^]*The earlier version runs again/)
       assert.equal(code, 1)
       for (const line of ['service update web', 'service update --label-add a=b web', 'service scale web=0'])
         assert.equal((await run(line, options)).code, 0, line)

@@ -36,7 +36,7 @@ async function run(line: string, stdin = '', changes: object = {}) {
   await using daemon = await FakeDaemon.start({
     'POST /skep/v1/volumes/pgdata/promote': { ...plan, ...move, ...changes },
     'GET /skep/v1/volume-moves': [move],
-    'GET /skep/v1/volume-moves/m1': move,
+    'GET /skep/v1/volume-moves/m1': { ...move, ...changes },
   })
   const result = await runLine(line, { host: daemon.host, stdin })
   const promotions = daemon.calls.filter(({ method, query }) => method === 'POST' && !('dryRun' in query))
@@ -49,6 +49,24 @@ describe('volume promote', () => {
     assert.ok(stdout.startsWith(`${statement}Fail over to the copy on h3? [y/N] `))
     assert.ok(stdout.includes(`Promoted pgdata on h3, as of ${asOf}, with up to 98 s of writes lost.\nWhen h2 returns`))
     assert.deepEqual([code, promotions], [0, [{ from: 'n2' }]])
+  })
+
+  it("prints the leader's verdict, and exits by it although the task runs", async () => {
+    const judged = (verdict: object) =>
+      run('volume promote -f pgdata', '', {
+        Verdicts: [{ Kind: 'stack', Name: 'shop', AwaitedVolumes: [], Message: '', ...verdict }],
+      })
+    const good = await judged({ Outcome: 'completed', Proof: { Text: 'started', Sites: 0, Answering: 0 } })
+    assert.deepEqual(
+      [good.code, /writes lost\.\nAfter the failover, shop has started\.\n/.test(good.stdout)],
+      [0, true],
+    )
+    const Failure = { Kind: 'site-fails', Service: 'web' }
+    const bad = await judged({ Outcome: 'failed', Message: 'web answers with 500.', Failure })
+    assert.equal(bad.code, 1)
+    assert.match(bad.stderr, /^Promoted pgdata[^]*shop does not work: web answers with 500\. See .*logs shop_web/)
+    const waiting = await judged({ Outcome: 'running', AwaitedVolumes: ['uploads'] })
+    assert.deepEqual([waiting.code, waiting.stdout.includes('"skep volume promote uploads"')], [0, true])
   })
 
   it('warns of a copy from before a rollback', async () => {

@@ -1,4 +1,5 @@
 import type { DataProtection } from '#model/data/protection.js'
+import type { FailoverVerdictJson } from '#model/data/failover-verdicts.js'
 import type { VolumeMoveJson } from '#model/data/volume-move-json.js'
 import type { VolumeStatusJson } from '#model/data/volume-status.js'
 import type { ImageSummary } from '#model/engine-api/image.js'
@@ -7,7 +8,7 @@ import type { Volume } from '#model/engine-api/volume.js'
 import { splitReference } from '#model/images/image-reference.js'
 import type { Config, Secret } from '#model/secret.js'
 import type { Scope } from '../scope.js'
-import { filterLabels, filterTexts, pick } from './values.js'
+import { filterLabels, filterMessages, filterTexts, pick } from './values.js'
 
 export function filterNetworks(scope: Scope, networks: Network[]): Network[] {
   return networks
@@ -64,11 +65,14 @@ export function filterVolumeStatuses(scope: Scope, statuses: VolumeStatusJson[])
 }
 
 export function filterMoves(scope: Scope, moves: VolumeMoveJson[]): VolumeMoveJson[] {
+  const seesSubject = ({ Kind, Name }: FailoverVerdictJson): boolean =>
+    Kind === 'stack' ? scope.seesStack(Name) : scope.sees('service', Name)
   return moves
     .filter(({ Volumes }) => Volumes.every((name) => scope.sees('volume', name)))
     .map((move) => ({
       ...filterTexts(scope, move),
       Services: move.Services.filter((name) => scope.sees('service', name)),
+      ...(move.Verdicts && { Verdicts: filterTexts(scope, filterMessages(scope, move.Verdicts.filter(seesSubject))) }),
     }))
 }
 

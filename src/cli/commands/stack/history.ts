@@ -12,6 +12,7 @@ import type { RevisionDetailsJson, RevisionJson } from '#model/stacks/stack-hist
 import { checkStackName } from '#model/stacks/stack.js'
 import { describeRevisionMessage, failureOfRevisionJson } from '#model/monitoring/failure-of-json.js'
 import { outputOf } from '#model/monitoring/failure.js'
+import { describeRecheck } from '#model/stacks/recheck.js'
 import { describeSnapshot } from '#model/stacks/revision-snapshot.js'
 import { describeSiteState, siteName } from '#model/monitoring/site.js'
 import { verb } from '../../command.js'
@@ -78,7 +79,7 @@ function revisionListing(nowMs: number, isWhole: boolean, rows: readonly Revisio
 }
 
 function revisionText(stack: string, revision: RevisionDetailsJson, nowMs: number): string {
-  const { CreatedAt: created, Commit: commit } = revision
+  const { CreatedAt: created, Commit: commit, AfterRollback: after } = revision
   const [message, output] = [describeRevisionMessage(revision), outputOf(failureOfRevisionJson(revision))]
   const section = (title: string, lines: string[]): string[] =>
     lines.length === 0 ? [] : ['', `${title}:`, ...lines.map((line) => `  ${line}`)]
@@ -93,6 +94,7 @@ function revisionText(stack: string, revision: RevisionDetailsJson, nowMs: numbe
     ...(revision.Snapshot
       ? [`Snapshot:  ${escapeInLines(describeSnapshot(stack, revision.Number, revision.Snapshot))}`]
       : []),
+    ...section('Rollback', after ? [escapeInLines(describeRecheck('rollback', stack, after))] : []),
     ...section('Not rolled back', revision.WhyNotRolledBack ? [revision.WhyNotRolledBack] : []),
     ...section(
       'Sites',

@@ -3,7 +3,8 @@ import { flag } from '#base/flags.js'
 import { parseRevision } from '#client/stacks.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
-import { applyChanges, applyFlags, isDetached, printChanges } from '../../stack/apply.js'
+import { applyChanges, applyFlags, printChanges } from '../../stack/apply.js'
+import { findStack } from '../../stack/defaults.js'
 import { followRollback } from '../../stack/follow-rollback.js'
 import { scopedName } from '../../stack/names.js'
 import { reviewChanges, showsPlan } from '../../stack/review.js'
@@ -13,13 +14,16 @@ export const rollback = verb({
   name: 'rollback',
   summary: 'Roll a stack back to an earlier revision, with its images, configs and secrets',
   details:
-    'With --data, the volumes and bound directories also return to the moment at which the stack left that revision. The command then says which writes it drops, asks, and waits unless --detach is given. It keeps the replaced data, and prints the command that undoes it. Without --data, a stack that was removed in the last two days comes back, with its removed volumes.',
+    'On a stack of "skep deploy", the command waits until the stack works again, and exits with 1 if it does not. On other stacks it waits only with --detach=false or --timeout.\n\nWith --data, the volumes and bound directories also return to the moment at which the stack left that revision. The command then says which writes it drops, asks, and waits unless --detach is given. It keeps the replaced data, and prints the command that undoes it. Without --data, a stack that was removed in the last two days comes back, with its removed volumes.',
   usage: 'STACK',
   minArgs: 1,
   // A revision in the place where `history` takes it gets a better error than one about the count.
   maxArgs: 2,
   flags: {
     ...applyFlags,
+    detach: flag.bool('Return at once. It is the default only for stacks that "skep deploy" has never deployed', {
+      short: 'd',
+    }),
     data: flag.bool('Also roll back the data, from the snapshot before the next revision'),
     to: flag.string('Revision to roll back to (default: the latest earlier revision that worked)', {
       valueName: 'revision',
@@ -32,12 +36,7 @@ export const rollback = verb({
     const { api, stdout } = context
     const options = { plan: flags.plan, ifPlan: flags['if-plan'], yes: flags.yes }
     const revision = flags.to === undefined ? undefined : parseRevision(flags.to)
-    if (flags.data)
-      return rollBackData(context, stack, revision, {
-        ...flags,
-        ...options,
-        detach: given.has('detach') && flags.detach,
-      })
+    if (flags.data) return rollBackData(context, stack, revision, { ...flags, ...options })
     const changes = await api.stacks.prepareRollback(stack, revision)
     const shown = showsPlan(context, options)
       ? await reviewChanges(context, changes, options, scopedName(stack, ''))
@@ -46,6 +45,14 @@ export const rollback = verb({
     const applied = await applyChanges(context, changes, shown, options)
     stdout.write(`Rolling back stack ${stack} to revision ${applied.RollbackTo}\n`)
     printChanges(context, applied)
-    return followRollback(context, stack, applied, { ...flags, detach: isDetached(flags, given) })
+    // A removed stack has its defaults only once it is back.
+    const waits = flags.timeout !== undefined || (await findStack(api, stack))?.Defaults === true
+    const detach = given.has('detach') ? flags.detach : !waits
+    const code = await followRollback(context, stack, applied, { ...flags, detach })
+    if (detach && !given.has('detach'))
+      context.stderr.write(
+        `The rollback goes on in the background, so it is not known yet whether ${stack} works. See "skep stack history ${stack}".\n`,
+      )
+    return code
   },
 })

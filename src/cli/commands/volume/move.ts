@@ -3,6 +3,7 @@ import { invalid, notFound } from '#base/errors.js'
 import { flag, UsageError } from '#base/flags.js'
 import { capitalize } from '#base/sentence.js'
 import { shortId } from '#base/short-id.js'
+import type { FailoverVerdictJson } from '#model/data/failover-verdicts.js'
 import { parseDirectoryPlace } from '#model/data/directory-location.js'
 import {
   describeUnmovedData,
@@ -97,11 +98,20 @@ const moveListing = (nowMs: number): Listing<VolumeMoveJson> => ({
     Status: {
       header: 'STATUS',
       value: (one) =>
-        one.Phase === 'failed' ? `failed: ${one.Error}` : `${moveActivity(one)} ${moveCounts(one)}`.trim(),
+        one.Phase === 'failed'
+          ? `failed: ${one.Error}`
+          : [`${moveActivity(one)} ${moveCounts(one)}`.trim(), ...(one.Verdicts ?? []).map(summarizeVerdict)].join(
+              '; ',
+            ),
     },
   },
   table: ['Volumes', 'Services', 'From', 'To', 'Size', 'Started', 'Status'],
 })
+
+function summarizeVerdict({ Name: name, Outcome: outcome, Proof: proof }: FailoverVerdictJson): string {
+  if (proof) return `${name} works`
+  return outcome === 'failed' ? `${name} does not work` : `${name} has no verdict yet`
+}
 
 export const moves = verb({
   name: 'moves',

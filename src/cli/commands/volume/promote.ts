@@ -14,14 +14,14 @@ export const promote = verb({
   name: 'promote',
   summary: 'Fail over to the standby copy of a volume',
   details: [
-    'Use it when the volume is missing, its node is down or its disk has failed. Shows what will be lost and asks for confirmation. Exits with 0 once the tasks run on the standby node.',
+    'Use it when the volume is missing, its node is down or its disk has failed. Shows what will be lost and asks for confirmation. Exits with 0 once the stack works again, or waits only for the failover of another volume, and with 1 if it does not work.',
     'If the failed node returns, it stops its tasks and keeps its data as an old copy.',
   ].join('\n'),
   usage: 'VOLUME',
   minArgs: 1,
   maxArgs: 1,
   flags: {
-    detach: flag.bool('Exit once the failover has begun, instead of waiting for the tasks', { short: 'd' }),
+    detach: flag.bool('Exit once the failover has begun, instead of waiting for its verdict', { short: 'd' }),
     force: flag.bool('Go ahead without asking', { short: 'f' }),
     from: flag.string('The node that is down, if several had a volume of that name'),
     plan: flag.bool('Only show what would be lost'),

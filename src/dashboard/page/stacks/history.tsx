@@ -11,6 +11,7 @@ import type { RevisionJson, RevisionOutcome } from '#model/stacks/stack-history.
 import { describeRevisionMessage, failureOfRevisionJson } from '#model/monitoring/failure-of-json.js'
 import type { Tone } from '#model/monitoring/health.js'
 import { outputOf } from '#model/monitoring/failure.js'
+import { describeRecheck } from '#model/stacks/recheck.js'
 import { describeSnapshot } from '#model/stacks/revision-snapshot.js'
 import { ErrorNote, Facts, Loading, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
@@ -75,6 +76,7 @@ export function Revision({ stack, revision, children }: RevisionProps): VNode {
     Commit: revision.Commit && <code>{revision.Commit}</code>,
     Subject: revision.Subject,
     Outcome: `${describeOutcome(revision)}${revision.Message && `: ${describeRevisionMessage(revision)}`}`,
+    Rollback: revision.AfterRollback && describeRecheck('rollback', stack, revision.AfterRollback),
     'Not rolled back': revision.WhyNotRolledBack,
     Snapshot: details?.Snapshot && describeSnapshot(stack, details.Number, details.Snapshot),
     Output: outputOf(failureOfRevisionJson(revision)),

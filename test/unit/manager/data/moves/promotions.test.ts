@@ -66,10 +66,10 @@ describe('the promotion of a standby copy', () => {
     const ofData = events.filter(({ name }) => name === 'data')
     assert.deepEqual(
       ofData.map(({ action }) => action),
-      ['promote', 'promote', 'set-aside'],
+      ['promote', 'promote', 'failover', 'set-aside'],
     )
     assert.ok(Number(ofData[0]?.attributes['lostSeconds']) >= 2)
-    assert.match(ofData[2]?.attributes['keptAs'] ?? '', /^data\.old-/)
+    assert.match(ofData[3]?.attributes['keptAs'] ?? '', /^data\.old-/)
   })
 
   it('states the greater loss if the clocks of leaders have differed', async () => {
@@ -279,6 +279,7 @@ describe('the automatic promotion of a standby copy', () => {
     assert.deepEqual(outcomes(), [])
     await standby.pass(30_000)
     assert.deepEqual([outcomes(), swarm.nodesOf('db')], [['failover done'], ['n2']])
+    assert.equal(events.find(({ action }) => action === 'failover')?.attributes['outcome'], 'completed')
   })
 
   it('takes the standby copy if the failed disk cannot be read', async () => {

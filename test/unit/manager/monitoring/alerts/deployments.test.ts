@@ -76,7 +76,7 @@ describe('messages about deployments', () => {
     )
     await shop.rollBack(1)
     assert.deepEqual(await shop.hear(), [
-      'DEPLOYED stack shop, revision 4 | Commit aaaaaaa-dirty (Open) | It is a rollback to revision 1.',
+      'DEPLOYED stack shop, revision 4 | Commit aaaaaaa-dirty (Open) | It is a rollback to revision 1. After the rollback, shop has started; it has no site, and no data was checked.',
     ])
     assert.equal(shop.store.view().count('deploymentReport'), 0)
   })
@@ -111,12 +111,12 @@ describe('messages about deployments', () => {
     await shop.commit('c2', [member('web', 'bad'), member('db', 'db:1', {}, { mounts })])
     assert.match(
       (await shop.hear(4)).join('\n'),
-      /^ROLLED BACK stack shop, revision 2 \| Commit c2 \(Subject of c2\) \| web .*\. It was rolled back to revision 1\.$/,
+      /^ROLLED BACK stack shop, revision 2 \| Commit c2 \(Subject of c2\) \| web .*\. It was rolled back to revision 1\. After the rollback, shop has started; [^.]*\.$/,
     )
     await shop.commit('c3', [member('web', 'bad:2'), member('db', 'db:2', {}, { mounts })])
     assert.match(
       (await shop.hear(4)).join('\n'),
-      /^FAILED stack shop, revision 4 \| Commit c3 .* were rolled back\. The changes to shop_db are still in place\. .*volume.*$/,
+      /^FAILED stack shop, revision 4 \| Commit c3 .* were rolled back\. After the rollback, shop has started; [^.]*\. The changes to shop_db are still in place\. .*volume.*$/,
     )
   })
 
@@ -125,7 +125,10 @@ describe('messages about deployments', () => {
     await shop.deploy({ services: [member('web', 'web:1'), member('db', 'db:1', {}, { mounts })], defaults: true })
     await shop.hear()
     await shop.deploy({ services: [member('web', 'bad')] })
-    assert.match((await shop.hear()).join('\n'), /^ROLLED BACK stack shop, revision 2 .* rolled back to revision 1\.$/)
+    assert.match(
+      (await shop.hear()).join('\n'),
+      /^ROLLED BACK stack shop, revision 2 .* rolled back to revision 1\. After the rollback, shop has started; [^.]*\.$/,
+    )
     await shop.deploy({ services: [member('db', 'bad', {}, { mounts })] })
     assert.match(
       (await shop.hear()).join('\n'),
@@ -177,7 +180,7 @@ describe('messages about deployments', () => {
     await shop.push('a')
     assert.match(
       (await shop.hear()).join('\n'),
-      /^ROLLED BACK stack shop, revision 3 \| It brings .* It was rolled back to revision 2\.$/,
+      /^ROLLED BACK stack shop, revision 3 \| It brings .* It was rolled back to revision 2\. After the rollback, shop has started; [^.]*\.$/,
     )
   })
 

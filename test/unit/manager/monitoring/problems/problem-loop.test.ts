@@ -301,7 +301,10 @@ describe('the set of problems', function () {
   it('ends a deployment that was rolled back when the earlier version is deployed again', async () => {
     await rollBackDeployment()
     const { message, remedy } = swarm.row('deployment-failed/shop')
-    assert.equal(message, 'The deployment of shop was rolled back: web exited with code 3.')
+    assert.equal(
+      message,
+      'The deployment of shop was rolled back: web exited with code 3. After the rollback, shop has started; it has no site, and no data was checked.',
+    )
     assert.equal(remedy, 'See "skep service logs web".')
     // A deployment that changes nothing adds no revision, and only clears this status.
     const { updateStatus: _, ...cleared } = manager.service('web')

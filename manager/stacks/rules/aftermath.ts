@@ -1,0 +1,154 @@
+/* Finds what a rollback has left behind. Commands, problems, alerts and the dashboard all read this. */
+import { isUndoActor } from '#model/access/actor.js'
+import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
+import { hasKind, isUnschedulable, withoutOutput, type Failure } from '#model/monitoring/failure.js'
+import { failureOfRevision } from '#model/monitoring/failure-of.js'
+import { awaitedNamesOf, isJobMode, type ServiceSpec } from '#model/service.js'
+import type { Aftermath } from '#model/stacks/aftermath.js'
+import type { Recheck } from '#model/stacks/recheck.js'
+import { hasCompleted, type StackEntry, type StoredRevision } from '#model/stacks/stack-record.js'
+import { TaskState } from '#model/task-state.js'
+import type { Task } from '#model/task.js'
+import { findDefaultSnapshot, revisionOfSnapshot } from '../../stack-copies/rules/snapshot-choice.js'
+import {
+  judgeReach,
+  listSavedMountSources,
+  listWrittenMounts,
+  nameSavedData,
+  namesOnlyOutsideDatabases,
+} from '../../stack-copies/rules/snapshot-reach.js'
+import { listSnapshots } from '../../stack-copies/rules/snapshots.js'
+import type { ReadTx } from '../../store/store.js'
+import { isSameRevision, membersOf } from './members.js'
+import { entriesOf, objectsAt } from './stack-entries.js'
+import { awaitsRecheck, findFailedRevision, hasGoneBackItself } from './undo.js'
+
+/** The revisions after `target`, up to `last`, are those that the stack has left or is to leave. */
+interface WayBack {
+  target: number
+  last: StoredRevision
+  /** The revision that has brought `target` back. */
+  rollback: StoredRevision | undefined
+}
+
+/** Undefined once another deployment has followed, and after a rollback with data, which leaves nothing behind. */
+export function findAftermath(tx: ReadTx, stack: string): Aftermath | undefined {
+  const way = findWayBack(tx, stack)
+  if (!way) return undefined
+  const { target, last, rollback } = way
+  const verdict = findVerdictAfter(last, rollback, true)
+  const changes = entriesOf(tx, stack, 'service').filter(
+    ({ revision, action }) => revision > target && revision <= last.number && action !== 'unchanged',
+  )
+  const specs = [...objectsAt(tx, stack, 'service', last.number).values()].flatMap(({ service }) => service ?? [])
+  const migrations = listMigrations(tx, stack, way, changes, specs)
+  const snapshot = findSnapshot(tx, stack, target)
+  const changed = new Set(changes.map(({ name }) => name))
+  const reach = snapshot && judgeReach(specs, changed, listSavedMountSources(snapshot.description))
+  // The leader takes a whole stack back only if it finds the services' own files unchanged.
+  const areFilesUnchanged = rollback !== undefined && isUndoActor(rollback.actor) && !last.whyNotRolledBack
+  const isHostAtFault = isOfHost(verdict?.failure) || rollback?.faultOrigin === 'outside'
+  const earlier = tx.get('stack', stack)?.revisions.find(({ number }) => number === target)
+  const wasBroken = last.faultOrigin === 'earlier' || (earlier?.outcome === 'failed' && !earlier.hasWorked)
+  const isSuspect = !verdict?.proof?.answering && !isHostAtFault && !wasBroken
+  const mayHelp =
+    (migrations.length > 0 || isSuspect || Boolean(last.whyNotRolledBack && !last.faultOrigin)) &&
+    (reach === 'database' || (reach === 'own-files' && !areFilesUnchanged))
+  const hadWorked = rollback !== undefined && rollback.faultOrigin !== 'earlier' && hasCompleted(last)
+  const saved = nameSavedData(snapshot?.description.data.flatMap(({ sources }) => sources) ?? [])
+  return {
+    ...(verdict && { verdict }),
+    keptServices: listKeptServices(tx, stack, target),
+    migrations,
+    data: [...new Set(specs.flatMap(listWrittenMounts).map(({ source }) => source))].sort(),
+    hasOutsideDatabase: reach ? reach === 'elsewhere' : namesOnlyOutsideDatabases(specs),
+    ...(snapshot && mayHelp && { snapshot: { target: revisionOfSnapshot(snapshot), data: saved } }),
+    ...(hadWorked && !isHostAtFault && { workingRevision: last.number }),
+  }
+}
+
+/**
+ * The verdict on the stack after it has left `revision`, by the revision `rollback` or else by its services' own action.
+ * The judge is asked about the latter only while the revision is the newest.
+ */
+export function findVerdictAfter(
+  revision: StoredRevision,
+  rollback: StoredRevision | undefined,
+  isNewest: boolean,
+): Recheck | undefined {
+  if (!rollback) return revision.afterRollback ?? (isNewest && awaitsRecheck(revision) ? {} : undefined)
+  const [failure, { proof }] = [failureOfRevision(rollback), rollback]
+  if (rollback.outcome === 'running') return {}
+  // A leader of 0.5.0 has not asked the sites.
+  if (!proof && (!failure || hasCompleted(rollback))) return undefined
+  return { ...(failure && { failure: withoutOutput(failure) }), ...(proof && { proof }) }
+}
+
+/** Neither other data nor another revision mends such a failure. */
+const isOfHost = (failure: Failure | undefined): boolean =>
+  isUnschedulable(failure) || hasKind(failure, 'stopped', 'host-shut-down', 'cut-off', 'no-node', 'no-address')
+
+function findWayBack(tx: ReadTx, stack: string): WayBack | undefined {
+  const revisions = tx.get('stack', stack)?.revisions ?? []
+  const [newest, before] = [revisions.at(-1), revisions.at(-2)]
+  if (!newest) return undefined
+  if ((newest.cause === 'rollback' && !hasGoneBackItself(newest)) || isUndoActor(newest.actor)) {
+    const hasData = listSnapshots(tx, stack).some(
+      ({ cause, beforeRevision }) => cause === 'rollback' && beforeRevision === newest.number,
+    )
+    if (!before || hasData) return undefined
+    const target = newest.rollbackTo ?? findFailedRevision({ id: stack, revisions: revisions.slice(0, -1) })?.target
+    return { target: target ?? 0, last: before, rollback: newest }
+  }
+  const failed = findFailedRevision({ id: stack, revisions })
+  if (!failed && !hasGoneBackItself(newest)) return undefined
+  return { target: (failed ? failed.target : before?.number) ?? 0, last: newest, rollback: undefined }
+}
+
+/** A snapshot that is gone has no substitute, because a later one has the data as the first change has left it. */
+function findSnapshot(tx: ReadTx, stack: string, target: number): StackSnapshot | undefined {
+  const later = listSnapshots(tx, stack).filter(
+    ({ state, beforeRevision }) => state !== 'failed' && beforeRevision > target,
+  )
+  const snapshot = later.length > 0 ? (findDefaultSnapshot(tx, stack) ?? later[0]) : undefined
+  return snapshot?.state === 'kept' ? snapshot : undefined
+}
+
+function listMigrations(
+  tx: ReadTx,
+  stack: string,
+  { target, last }: WayBack,
+  changes: readonly StackEntry[],
+  specs: readonly ServiceSpec[],
+): string[] {
+  const revisions = tx.get('stack', stack)?.revisions ?? []
+  const sinceMs = (revisions.find(({ number }) => number > target) ?? last).timeMs
+  const isHeldBack = (number: number): boolean =>
+    revisions.some((one) => one.number === number && one.cause === 'rollback') ||
+    listSnapshots(tx, stack).some(({ state, beforeRevision }) => state === 'failed' && beforeRevision === number)
+  const started = changes.filter(({ revision }) => !isHeldBack(revision))
+  const hasRun = (name: string): boolean => {
+    const service = tx.byName('service', name)
+    // The tasks of a removed service are gone with it.
+    if (!service) return started.some((entry) => entry.name === name)
+    return tx.tasksByService(service.id).some((task) => task.meta.createdAtMs >= sinceMs && hasStarted(task))
+  }
+  const hooks = started.flatMap(({ name, service }) => (service?.before?.preStart.length ? name : []))
+  return [...new Set([...specs.flatMap(awaitedNamesOf).filter(hasRun), ...hooks])].sort()
+}
+
+/** A migration that a rollback skips has a completed task without a node. */
+function hasStarted({ nodeId, status: { state, container } }: Task): boolean {
+  if (nodeId === '' || state < TaskState.starting || state === TaskState.rejected) return false
+  return state !== TaskState.shutdown || container !== undefined
+}
+
+/** Nothing runs of a job without a schedule, so it does not matter which version that has. */
+function listKeptServices(tx: ReadTx, stack: string, target: number): string[] {
+  const earlier = objectsAt(tx, stack, 'service', target)
+  return membersOf(tx, stack, 'service')
+    .filter(({ spec, runs }) => !isJobMode(spec.mode) || runs)
+    .filter(({ spec }) => !isSameRevision(spec, earlier.get(spec.name)?.service))
+    .map(({ spec }) => spec.name)
+    .sort()
+}

@@ -1,0 +1,72 @@
+/** What a rollback has achieved, and what it has left as the later versions made it. */
+import { listSome } from '#base/list-some.js'
+import { describeRecheck, encodeRecheck, isFailing, type Recheck, type RecheckJson } from './recheck.js'
+
+/** The state of a stack whose newest revision is a rollback of its code, or a failed one that the leader takes care of. */
+export interface Aftermath {
+  /** Whether the stack works after the rollback. Absent if nothing has gone back, or an older leader has judged it. */
+  verdict?: Recheck
+  /** The services that still have a later version. */
+  keptServices: string[]
+  /** The migrations that have run since the revision to go back to. A `pre_start` has the name of its service. */
+  migrations: string[]
+  /** The volumes and directories that the later versions could write. */
+  data: string[]
+  /** Whether the services name a database outside the stack. */
+  hasOutsideDatabase: boolean
+  /** Only a snapshot that is likely to help. `target` is the revision to give to `--data --to`. */
+  snapshot?: { target: number; data: string[] }
+  /** The revision that a user's rollback has left, if it had worked. */
+  workingRevision?: number
+}
+
+/** An `Aftermath` in the API's JSON. */
+export interface AftermathJson {
+  /** Whether the stack works after the rollback. Absent if nothing has gone back. */
+  Verdict?: RecheckJson
+  KeptServices: string[]
+  Migrations: string[]
+  Data: string[]
+  HasOutsideDatabase: boolean
+  /** Only a snapshot that is likely to help, with its volumes and directories. */
+  Snapshot?: { Target: number; Data: string[] }
+  /** The revision that a user's rollback has left, if it had worked. */
+  WorkingRevision?: number
+}
+
+export function encodeAftermath({ verdict, snapshot, workingRevision, ...lists }: Aftermath): AftermathJson {
+  return {
+    ...(verdict && { Verdict: encodeRecheck(verdict) }),
+    KeptServices: lists.keptServices,
+    Migrations: lists.migrations,
+    Data: lists.data,
+    HasOutsideDatabase: lists.hasOutsideDatabase,
+    ...(snapshot && { Snapshot: { Target: snapshot.target, Data: snapshot.data } }),
+    ...(workingRevision !== undefined && { WorkingRevision: workingRevision }),
+  }
+}
+
+export const namedMax = 5
+
+/** Says whether the stack works after its rollback. Empty if nothing has gone back. */
+export function describeVerdict(stack: string, aftermath: AftermathJson | undefined): string {
+  return aftermath?.Verdict ? describeRecheck('rollback', stack, aftermath.Verdict) : ''
+}
+
+/** Names what has not gone back. A stack that works needs a word only after a migration, which may have done silent harm. */
+export function describeLeftBehind(aftermath: AftermathJson | undefined, { namesServices = true } = {}): string {
+  if (!aftermath || aftermath.Verdict?.Outcome === 'running') return ''
+  const { KeptServices: kept, Migrations: migrations, Data: data } = aftermath
+  const isBroken = isFailing(aftermath.Verdict)
+  if (!isBroken && migrations.length === 0) return ''
+  const names = listSome(migrations, namedMax)
+  return [
+    isBroken && namesServices && kept.length > 0 && `The changes to ${listSome(kept, namedMax)} are still in place.`,
+    migrations.length === 1 && `The migration of ${names} has run, and was not undone.`,
+    migrations.length > 1 && `The migrations of ${names} have run, and were not undone.`,
+    isBroken && data.length > 0 && `The data in ${listSome(data, namedMax)} did not go back.`,
+    aftermath.HasOutsideDatabase && 'The database is outside the stack, so no rollback or snapshot reaches it.',
+  ]
+    .filter(Boolean)
+    .join(' ')
+}

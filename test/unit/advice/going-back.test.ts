@@ -1,0 +1,173 @@
+import { strict as assert } from 'node:assert'
+import { turnOnDefaults } from '#manager/stacks/rules/defaults.js'
+import type { Site } from '#model/monitoring/site.js'
+import { questions } from '#model/questions/questions.js'
+import { followAdvice } from '#test/support/advice.js'
+import { noAnswers } from '#test/support/cluster/asked-nodes.js'
+import { answerSnapshots } from '#test/support/data/snapshot-answers.js'
+import { AdvisedSwarm } from './advised-swarm.js'
+
+type Services = { web: object } & Record<string, object>
+
+const db = { image: 'postgres:17', volumes: ['rows:/var/lib/postgresql/data'] }
+const uploads = { volumes: ['uploads:/uploads'] }
+const afterMigration = { depends_on: { migrate: { condition: 'service_completed_successfully' } } }
+const works = 'After the rollback, shop has started, and its site answers; no data was checked.'
+const doesNotWork = /After the rollback, shop does not work: .*500/
+
+describe('the verdict on going back', function () {
+  this.timeout(120_000)
+  let swarm: AdvisedSwarm
+  /** Whether the site answers with 500 while these images of web run. */
+  let isBroken: (images: string) => boolean
+
+  const deploy = (given: Services, code = 0, flags = '--detach=false --yes'): Promise<string> => {
+    const services = { ...given, web: { ...given.web, 'x-http': 'shop.test=80' } }
+    const path = swarm.write('compose.yml', JSON.stringify({ services, volumes: { uploads: {}, rows: {} } }))
+    return swarm.skep(`stack deploy ${flags} --resolve-image never -c ${path} shop`, code)
+  }
+  const giveDefaults = (): Promise<void> => swarm.daemon.manager.store.update((tx) => turnOnDefaults(tx, 'shop'))
+  /** The site breaks for good once a task of the image has started, as after a migration in a start script. */
+  const breakWith = (image: string): void => {
+    const { store } = swarm.daemon.manager
+    isBroken = () =>
+      store
+        .view()
+        .list('task')
+        .some(({ spec }) => spec.container?.image === image)
+  }
+
+  async function askSites(): Promise<Site[]> {
+    const { id } = swarm.service('shop_web')
+    const site = { Kind: 'route', Address: 'https://shop.test', Service: 'shop_web', ServiceID: id } as const
+    return isBroken(swarm.images('shop_web'))
+      ? [{ ...site, State: 'fails', Status: 500, Detail: 'status 500' }]
+      : [{ ...site, State: 'answers', Status: 200, Detail: '' }]
+  }
+
+  beforeEach(async () => {
+    swarm = await AdvisedSwarm.start(1, askSites)
+    const { manager } = swarm.daemon
+    const answers = noAnswers().set(questions.taskWrites, () => 'unchanged' as const)
+    manager.askNode = answerSnapshots(manager.clock, (_node, kind, body) => answers.answer(kind, body))
+    isBroken = () => false
+  })
+  afterEach(() => swarm[Symbol.asyncDispose]())
+
+  it('says that the site answers again, and advises no undo', async () => {
+    await giveDefaults()
+    await deploy({ db, web: { image: 'web:1', ...uploads } })
+    const report = await deploy({ db, web: { image: 'bad:1', ...uploads } }, 1)
+    for (const text of [report, await swarm.problem('deployment-failed'), await swarm.skep('stack history shop 2')]) {
+      assert.ok(text.includes(works), text)
+      assert.doesNotMatch(text, /--data --to 1"\. That returns/)
+    }
+  })
+
+  it('names the data and the snapshot if a start script has broken the earlier version', async () => {
+    await giveDefaults()
+    await deploy({ db, web: { image: 'web:1', ...uploads } })
+    breakWith('bad:1')
+    const report = await deploy({ db, web: { image: 'bad:1', ...uploads } }, 1)
+    for (const text of [report, await swarm.problem('deployment-failed')]) {
+      assert.match(text, doesNotWork)
+      assert.match(text, /The data in shop_rows, shop_uploads did not go back\./)
+      assert.match(text, /"skep stack rollback shop --data --to 1"\. That returns the code and shop_rows, shop_uploads/)
+      assert.equal(text.match(/"skep stack rollback/g)?.length, 1)
+    }
+    assert.match(await swarm.skep('stack history shop 2'), doesNotWork)
+  })
+
+  for (const [where, environment] of [
+    ['is named by a variable', { DATABASE_URL: 'postgres://shop:secret@common_db:5432/shop' }],
+    ['is named nowhere', {}],
+  ] as const)
+    it(`advises no snapshot of the uploads for an outside database that ${where}`, async () => {
+      const shop = (image: string): Services => ({
+        migrate: { image, environment },
+        web: { image: 'web:1', environment: { ...environment, OF: image }, ...uploads, ...afterMigration },
+      })
+      await giveDefaults()
+      await deploy(shop('job:1'))
+      assert.match(
+        await deploy(shop('bad:1'), 2, '--plan'),
+        /a snapshot of shop_uploads is taken first, .* migration\. It does not cover a database outside the stack/,
+      )
+      breakWith('bad:1')
+      const report = await deploy(shop('bad:1'), 1)
+      for (const text of [report, await swarm.problem('deployment-failed')]) {
+        assert.match(text, doesNotWork)
+        assert.match(text, /The migration of shop_migrate has run, and was not undone\./)
+        assert.equal(text.includes('The database is outside the stack'), 'DATABASE_URL' in environment)
+        assert.doesNotMatch(text, /--data|secret/)
+      }
+    })
+
+  it('names a failed migration and its snapshot although the site answers', async () => {
+    const shop = (image: string): Services => ({ db, migrate: { image }, web: { image: 'web:1', ...afterMigration } })
+    await giveDefaults()
+    await deploy(shop('job:1'))
+    const report = await deploy(shop('bad:1'), 1)
+    assert.ok(report.includes(works), report)
+    assert.match(report, /shop_migrate has run, and was not undone\.\nIf the failed version has damaged the data, run/)
+  })
+
+  for (const hasDefaults of [true, false])
+    for (const isMended of [true, false])
+      it(`follows a service's own failure action, ${hasDefaults ? 'with' : 'without'} the defaults, to a site that ${isMended ? 'answers' : 'fails'}`, async () => {
+        const shop = (image: string): Services => ({
+          web: { image, deploy: { update_config: { failure_action: 'rollback' } } },
+        })
+        if (hasDefaults) await giveDefaults()
+        await deploy(shop('web:1'))
+        if (!isMended) breakWith('bad:1')
+        const report = await deploy(shop('bad:1'), 1)
+        const texts = [report, await swarm.problem('deployment-failed'), await swarm.skep('stack history shop 2')]
+        for (const text of texts) assert.ok(isMended ? text.includes(works) : doesNotWork.test(text), text)
+        const list = (): Promise<string> => swarm.skep('stack history shop')
+        assert.match(await list(), isMended ? /rolled back, works again/ : /rolled back, does not work/)
+        isBroken = () => false
+        await swarm.watched.pass(60)
+        assert.match(await list(), /rolled back, works again/)
+      })
+
+  it('is awaited by "stack rollback" on a stack with the defaults, which names the way to what has worked', async () => {
+    await giveDefaults()
+    for (const image of ['web:1', 'web:2']) await deploy({ web: { image } })
+    isBroken = (images) => images === 'web:1'
+    const report = await swarm.skep('stack rollback --yes shop', 1)
+    assert.match(report, doesNotWork)
+    assert.match(
+      await swarm.problem('deployment-failed'),
+      /was rolled back to revision 1\. After the rollback, shop does/,
+    )
+    const mended = await followAdvice(swarm, report, 'failed-deployment.ts: stack rollback --to')
+    assert.ok(mended.includes(works), mended)
+    await swarm.resolved('deployment-failed')
+  })
+
+  it('names the snapshot after a rollback by hand to a version that cannot read the data', async () => {
+    await giveDefaults()
+    for (const image of ['web:1', 'web:2']) await deploy({ web: { image, ...uploads } })
+    swarm.failing.add('web:1')
+    const report = await swarm.skep('stack rollback --yes shop', 1)
+    assert.match(report, /The data in shop_uploads did not go back\.\n.*"skep stack rollback shop --data --to 1"/)
+  })
+
+  it('lets a broken stack be rolled back, and judges a rollback that changes nothing', async () => {
+    await giveDefaults()
+    for (const image of ['web:1', 'web:2']) await deploy({ web: { image } })
+    isBroken = (images) => images === 'web:2'
+    assert.ok((await swarm.skep('stack rollback --yes shop')).includes(works))
+    isBroken = () => true
+    assert.match(await swarm.skep('stack rollback --yes --to 1 shop', 1), /Stack shop does not work: .*500/)
+  })
+
+  it('is not awaited on other stacks, which the command says, or with --detach', async () => {
+    for (const image of ['web:1', 'web:2']) await deploy({ web: { image } })
+    isBroken = () => true
+    assert.match(await swarm.skep('stack rollback --yes shop'), /goes on in the background, so it is not known yet/)
+    await giveDefaults()
+    assert.doesNotMatch(await swarm.skep('stack rollback --yes --detach --to 2 shop'), /After the rollback/)
+  })
+})
