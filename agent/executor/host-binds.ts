@@ -2,6 +2,8 @@ import { mountSpec, type MountSpec } from '#model/containers/container-spec.js'
 import { findNewPath, isTimeZoneFile } from '#model/data/new-paths.js'
 import { cleanPath } from '#model/data/task-data.js'
 import { isEngineSocket } from '#model/hosts/engine-socket.js'
+import { isOneOff } from '#model/jobs/one-off.js'
+import { PreStartLabel } from '#model/settings/own-labels.js'
 import type { Task } from '#model/task.js'
 
 export interface HostBinds {
@@ -15,10 +17,14 @@ const creating = mountSpec.fromJson({ BindOptions: { CreateMountpoint: true } },
 /** The task with the binds that a stack of `skep deploy` gets on this node. */
 export async function withHostBinds(task: Task, host: HostBinds | undefined): Promise<Task> {
   const { container } = task.spec
-  if (!host || !container || !(task.hasDefaults || task.newPaths)) return task
+  if (!host || !container || !(task.hasDefaults || task.newPaths || runsForService(task))) return task
   const mounts = await Promise.all(container.mounts.map((mount) => resolveBind(task, mount, host)))
   return { ...task, spec: { ...task.spec, container: { ...container, mounts: mounts.flat() } } }
 }
+
+/** A `pre_start` and a one-off command have the mounts of their service, but not its defaults. */
+const runsForService = ({ serviceAnnotations }: Task): boolean =>
+  PreStartLabel.owner in serviceAnnotations.labels || isOneOff(serviceAnnotations)
 
 async function resolveBind(task: Task, mount: MountSpec, host: HostBinds): Promise<MountSpec[]> {
   if (mount.type !== 'bind') return [mount]

@@ -1,5 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { withHostBinds } from '#agent/executor/host-binds.js'
+import { oneOffServiceLabel } from '#model/jobs/one-off.js'
+import { PreStartLabel } from '#model/settings/own-labels.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
 import { emptyChangeRequest, type ChangePlan, type ChangeRequest } from '#model/stacks/change-plan.js'
 import { taskOf } from '#test/support/cluster/agent-task.js'
@@ -83,5 +85,18 @@ describe('a missing path of a host in a stack with the defaults', () => {
       spec.container?.mounts.map(({ source, bind }) => `${source} ${bind?.createMountpoint}`),
       ['/srv/new true', '/mnt/disk/new false', '/srv/old false', '/run/user/7/skep.sock false'],
     )
+  })
+
+  it("gives a pre_start and a one-off command the socket of the service's own tasks", async () => {
+    const mounts = [bindMount('/var/run/skep.sock')]
+    const host = { ownSocket: '/run/user/7/skep.sock', exists: async () => false }
+    const sourceWith = async (label: string): Promise<string | undefined> => {
+      const serviceAnnotations = { name: 'shop_web', labels: { [label]: 's1' } }
+      return (await withHostBinds(taskOf('t1', { serviceAnnotations }, { mounts }), host)).spec.container?.mounts[0]
+        ?.source
+    }
+    assert.equal(await sourceWith(PreStartLabel.owner), host.ownSocket)
+    assert.equal(await sourceWith(oneOffServiceLabel), host.ownSocket)
+    assert.equal(await sourceWith('other'), '/var/run/skep.sock')
   })
 })
