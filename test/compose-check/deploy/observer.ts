@@ -1,4 +1,4 @@
-import { readlinkSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { must } from '#base/assert.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { signal } from '../../lab/lab-paths.js'
@@ -15,7 +15,7 @@ import type { Replica, Side } from './sides.js'
 const namespaces = ['net', 'pid', 'ipc', 'uts', 'cgroup', 'user']
 const pidOf = ({ container }: Replica): number =>
   must(container.State?.Pid || undefined, 'a running container has a process')
-const namespaceOf = (pid: number, kind: string): string => readlinkSync(`/proc/${pid}/ns/${kind}`)
+const namespaceOf = (pid: number, kind: string): number => statSync(`/proc/${pid}/ns/${kind}`).ino
 
 /** Watches one project on one side through all its steps. */
 export class Observer {
@@ -91,7 +91,7 @@ export class Observer {
 
     for (const kind of namespaces) {
       const own = namespaceOf(pid, kind)
-      const isOfHost = own === namespaceOf(this.hosts.daemonPid(replica.host), kind)
+      const isOfHost = own === this.namespaceOfHost(replica.host, kind)
       facts.set(`namespace ${kind}`, isOfHost ? "the host's" : "not the host's")
       for (const other of isOfHost ? [] : all)
         if (other.service !== service.name && namespaceOf(pidOf(other), kind) === own)
@@ -108,6 +108,11 @@ export class Observer {
         facts.set(`port ${port} from outside`, isOpen ? 'open' : 'closed')
     }
     return [who, facts]
+  }
+
+  /** skepd enters the networks of containers for moments, so its own tells nothing. */
+  private namespaceOfHost(host: LabHost, kind: string): number {
+    return kind === 'net' ? statSync(host.netns).ino : namespaceOf(this.hosts.daemonPid(host), kind)
   }
 
   private readJournal(): [string, Facts][] {
