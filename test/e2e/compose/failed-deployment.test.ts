@@ -64,4 +64,26 @@ describe('a deployment that fails on a real volume', function () {
     await followAdvice(host, report, 'failed-deployment.ts: stack rollback --to')
     await waitForSite()
   })
+
+  it('says what it has proved, and stays if its site was broken before', async () => {
+    const readNewest = async (): Promise<string> =>
+      host.skep(
+        'stack',
+        'history',
+        'shop',
+        (await host.skep('stack', 'history', '-q', 'shop')).split('\n').at(-1) ?? '',
+      )
+    const helper = (version: string) => ({ helper: { ...quick, command: 'sleep 1d', environment: { V: version } } })
+    const proof = 'started, and its site answers; no data was checked'
+    assert.match(await deploy(0, serving, helper('1')), new RegExp(`^Stack shop has ${proof}\\.$`, 'm'))
+    assert.match(await readNewest(), new RegExp(`^Outcome: +completed\\nProof: +${proof}$`, 'm'))
+
+    const script = String.raw`printf '%s\n' '#!/bin/sh' 'printf "Status: 500 No\r\n\r\n"' > cgi-bin/index.cgi`
+    const breakPage = `cd /data; rm index.html; mkdir cgi-bin; ${script}; chmod +x cgi-bin/*`
+    await host.skep('service', 'exec', 'shop_web', 'sh', '-c', breakPage)
+    const report = await deploy(1, serving, helper('2'))
+    assert.match(report, /web does not answer at port 8000\/tcp \(status 500\)\.\nThis fault was there before/)
+    assert.match(await readNewest(), /a deployment\n[^]*^Outcome: +failed: web does not answer/m)
+    assert.equal((await host.http(`http://${host.ipv4}:8000/`)).status, 500)
+  })
 })
