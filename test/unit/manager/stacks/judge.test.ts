@@ -90,11 +90,11 @@ describe('the judge', () => {
     shop.site.answer = () => new Promise((resolve) => (release = () => resolve(answers)))
     await shop.pass(2)
     shop.site.answer = answer
-    await shop.update(web('web:500'))
+    await shop.begin({ services: [web('web:500')] })
     await shop.pass(7)
     release()
     await shop.finish()
-    assert.equal(shop.outcomes()?.at(-1), '3 requests failed')
+    assert.equal(shop.outcomes()?.[2], '3 deploy failed')
   })
 
   it('rolls back a version whose site answers 500, also under another leader', async () => {
