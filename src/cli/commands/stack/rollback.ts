@@ -8,6 +8,7 @@ import { findStack } from '../../stack/defaults.js'
 import { followRollback } from '../../stack/follow-rollback.js'
 import { scopedName } from '../../stack/names.js'
 import { reviewChanges, showsPlan } from '../../stack/review.js'
+import { warnOfUnreachableSites } from '../../unreachable-sites.js'
 import { rollBackData } from './rollback-data.js'
 
 export const rollback = verb({
@@ -49,6 +50,7 @@ export const rollback = verb({
     const waits = flags.timeout !== undefined || (await findStack(api, stack))?.Defaults === true
     const detach = given.has('detach') ? flags.detach : !waits
     const code = await followRollback(context, stack, applied, { ...flags, detach })
+    if (!detach) await warnOfUnreachableSites(context, stack)
     if (detach && !given.has('detach'))
       context.stderr.write(
         `The rollback goes on in the background, so it is not known yet whether ${stack} works. See "skep stack history ${stack}".\n`,
