@@ -10,7 +10,7 @@ import { followAdvice } from '../../support/advice.js'
 const db = String.raw`mkdir -p /w/cgi-bin; [ -e /data/town ] || echo London > /data/city; ln -sfn /data /w/data
 printf '#!/bin/sh\necho; mv /data/city /data/town\n' > /w/cgi-bin/rename; chmod +x /w/cgi-bin/rename; exec httpd -f -h /w`
 const web = String.raw`mkdir -p /w/cgi-bin
-printf '#!/bin/sh\nwget -qO /tmp/row http://db/data/city && echo && cat /tmp/row || printf "Status: 500 Error\\r\\n\\r\\n"\n' > /w/cgi-bin/index.cgi
+printf '#!/bin/sh\nwget -qO /tmp/row http://db/data/city && printf "Content-Type: text/plain\\r\\n\\r\\n" && cat /tmp/row || printf "Status: 500 Error\\r\\n\\r\\n"\n' > /w/cgi-bin/index.cgi
 chmod +x /w/cgi-bin/index.cgi; exec httpd -f -h /w`
 
 describe('a rollback after a migration in a start script', function () {
