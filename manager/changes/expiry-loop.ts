@@ -13,6 +13,7 @@ import type { ChangeDeps } from '../control/deps.js'
 import { expiryOf, isExpirySuspended, listLifetimeChanges } from '../stacks/lifetime.js'
 import { membersOf } from '../stacks/rules/members.js'
 import { changeBytesMax } from '../stacks/record.js'
+import { checkTurn } from '../stacks/rules/operations/turns.js'
 import { sourceOf } from '../stacks/rules/source.js'
 import { updateStackRow } from '../stacks/rules/stack-row.js'
 import type { Jobs } from '../store/loop-jobs.js'
@@ -201,6 +202,7 @@ class Expiries implements LoopHandler {
   private *writeRemoval(tx: WriteTx, { stack, expiresAtMs }: Job, deployment: Deployment): Steps<boolean> {
     const lifetime = tx.get('stackGrants', stack)?.lifetime
     if (!lifetime || expiryOf(tx, stack)?.atMs !== expiresAtMs) return false
+    checkTurn(tx, 'expiry', { stack })
     const origin = { actor: { kind: 'loop', name: 'lifetimes' } as const, nowMs: this.deps.clock.nowMs() }
     if (membersOf(tx, stack, 'service').length > 0) {
       const { errors } = yield* writeChanges(tx, deployment, this.deps, origin)

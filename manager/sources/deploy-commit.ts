@@ -3,6 +3,7 @@ import { deepEqual } from '#model/schema/equality.js'
 import type { DeployOrder } from '#model/stacks/checkout.js'
 import { runningBuildOf } from '#model/stacks/source-build.js'
 import { shortCommit, type SourceHead, type StackSource } from '#model/stacks/stack-source.js'
+import { findDeploymentBlocker } from '../stacks/rules/operations/turns.js'
 import type { BuildLogs, BuildLogWriter } from './build-logs.js'
 import { addBuild, endBuild } from './builds.js'
 import { BuildFailure, type Checkout, type CheckoutRequest, type GitHost } from './git-host.js'
@@ -10,7 +11,7 @@ import type { Answer } from './poller.js'
 import { mayDownload } from './requests.js'
 import { hasDefaults } from '../stacks/rules/defaults.js'
 import { holdOf } from '../stacks/rules/hold.js'
-import { awaitsImageVerdict, sourceOf } from '../stacks/rules/source.js'
+import { sourceOf } from '../stacks/rules/source.js'
 import type { LoopDeps } from '../store/store-loop.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
@@ -83,6 +84,8 @@ export async function deployCommit(deps: DeployDeps, job: Deployment, signal: Ab
     endBuild(source, { result, reason: '' }, clock.nowMs())
   const finish = (tx: WriteTx, source: StackSource, end: Partial<SourceHead>): void =>
     tx.update('stackSource', { ...source, head: { ...head, ...end }, error: '', answered: request })
+  const mustWait = (tx: ReadTx): boolean =>
+    findDeploymentBlocker(tx, 'followed-commit', stack, clock.nowMs()) !== undefined
   let step: NonNullable<SourceHead['failedStep']> = 'fetch'
   let log: BuildLogWriter | undefined
   const openLog = (): void => {
@@ -104,7 +107,7 @@ export async function deployCommit(deps: DeployDeps, job: Deployment, signal: Ab
         finish(tx, source, { state, message: state === 'skipped' ? failedBefore : '' })
         return undefined
       }
-      const waits = awaitsImageVerdict(tx, stack, clock.nowMs())
+      const waits = mustWait(tx)
       tx.update('stackSource', { ...(waits ? source : withBuild(source)), head, error: '' })
       if (waits) return undefined
       const { approval, applied } = source
@@ -145,6 +148,8 @@ export async function deployCommit(deps: DeployDeps, job: Deployment, signal: Ab
         else if (!isLasting) tx.update('stackSource', ended)
         // A hold that came during the build says nothing about the commit.
         else if (isRendered && holdOf(tx, stack)) finish(tx, ended, { state: 'held' })
+        // Nor does a restore. The commit is tried again afterwards.
+        else if (isRendered && mustWait(tx)) tx.update('stackSource', ended)
         else finish(tx, ended, { state: 'failed', failedStep, message: messageOf(thrown) + hint })
       })
     if (!isLasting) throw thrown

@@ -3,6 +3,8 @@ import { withoutMeasurements } from '#model/monitoring/problem-text.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { runningBuildOf } from '#model/stacks/source-build.js'
 import type { StackSource } from '#model/stacks/stack-source.js'
+import { explainActivity } from '../stacks/rules/operations/activity-text.js'
+import { findDeploymentBlocker } from '../stacks/rules/operations/turns.js'
 import { cancelBuild, endAbandonedBuild, openBuildOf } from './builds.js'
 import { deployCommit, needsWork, type DeployDeps, type Deployment } from './deploy-commit.js'
 import { inheritSubmodules, needsInheritedSubmodules } from './inherit-submodules.js'
@@ -11,7 +13,7 @@ import { lookPeriodMs, Poller } from './poller.js'
 import { Turns } from './turns.js'
 import { holdsSchedules, scheduleHoldRemedy } from '../activities/rules/schedule-hold.js'
 import { holdOf } from '../stacks/rules/hold.js'
-import { awaitsImageVerdict, sourceOf } from '../stacks/rules/source.js'
+import { sourceOf } from '../stacks/rules/source.js'
 import type { Jobs } from '../store/loop-jobs.js'
 import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler } from '../store/store-loop.js'
@@ -82,9 +84,13 @@ class SourceFollower implements LoopHandler {
         this.deployments.start(source.id, { source: answer.source, commit: answer.commit, polled: answer })
       if (answer.error === '' && needsInheritedSubmodules(source)) start()
       else if (answer.error === '' && needsWork(tx, source, answer.commit)) {
+        const blocker = findDeploymentBlocker(tx, 'followed-commit', source.id, this.deps.clock.nowMs())
         if (holdsSchedules(tx)) {
           if (!isRecorded(source, restoredError)) writes.push(this.recordError(source, restoredError))
-        } else if (!awaitsImageVerdict(tx, source.id, this.deps.clock.nowMs())) start()
+        } else if (!blocker) start()
+        // A user who waits for an answer must not wait for hours.
+        else if (!blocker.isPassing && source.request > source.answered)
+          writes.push(this.recordError(source, explainActivity(blocker.activity)))
       }
       // One failed poll is no problem, unless a user waits for it.
       else if (answer.error === '' || answer.failedBefore || source.request > source.answered)

@@ -7,7 +7,6 @@ import type { Annotations } from '#model/object.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { describeLifetime } from '#model/stacks/stack-lifetime.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { explainRestore } from '../stack-copies/rules/restore-gates.js'
 import { removalIdOf } from '../stack-copies/rules/removed-stacks.js'
 import { cancelRestore } from '../stack-copies/rules/restores.js'
 import { changesOnlyReplicas, type ServiceChange } from './entries.js'
@@ -18,6 +17,9 @@ import { membersOf, stackOf } from './rules/members.js'
 import type { Intent, Touched } from './record.js'
 import { describeDroppedSnapshots } from './removal.js'
 import { explainHold } from './rules/hold.js'
+import { explainActivity } from './rules/operations/activity-text.js'
+import type { Operation } from './rules/operations/table.js'
+import { findDeploymentBlocker } from './rules/operations/turns.js'
 import { sealOf } from './rules/seal.js'
 import { explainStackLimit } from './rules/stack-limit.js'
 import { updateStackRow } from './rules/stack-row.js'
@@ -43,7 +45,7 @@ export function checkFileStep(tx: ReadTx, { labels }: Annotations, actor: Actor)
   if (stack !== undefined) refuseFor(findObstacle(tx, stack, actor))
 }
 
-/** A step of the transaction that has touched the stack. Throws `forbidden` for a hold, or for a limit of the grants. */
+/** A step of the transaction that has touched the stack. Throws `forbidden` for a hold, a limit of the grants, or an activity that is in the way. */
 export function steerStack(
   tx: WriteTx,
   stack: string,
@@ -62,6 +64,17 @@ export function steerStack(
   if (touched.services.some(({ before }) => !before)) refuseFor(explainStackLimit(tx.base, stack))
 
   const isRemoving = touched.services.some(({ after }) => !after)
+  const writes = touched.hasNewContent || touched.services.some(({ after }) => after)
+  const classify = (): Operation => {
+    if (!writes) return 'removal'
+    if (isUndoActor(actor)) return 'automatic-rollback'
+    if (actor.kind === 'follower') return isImageFollower(actor) ? 'followed-image' : 'followed-commit'
+    if (isWhole) return deployment?.rollbackTo === undefined ? 'deployment' : 'rollback'
+    return isDeployment ? 'service-change' : rolledBack.length > 0 ? 'service-rollback' : 'scaling'
+  }
+  // A restore has asked for its own turn. Following tries again when it no longer has to wait.
+  const blocker = isRestore ? undefined : findDeploymentBlocker(tx.base, classify(), stack, nowMs)
+  refuseFor(blocker && explainActivity(blocker.activity))
   if (membersOf(tx, stack, 'service').length === 0) {
     // A restore that is still downloading would bring the removed stack back.
     if (isRemoving) cancelRestore(tx, stack, nowMs)
@@ -74,8 +87,6 @@ export function steerStack(
       })
     return
   }
-  const writes = touched.hasNewContent || touched.services.some(({ after }) => after)
-  if (writes && !isRestore) refuseFor(explainRestore(tx, stack, !isDeployment || actor.kind === 'follower'))
   const names = rolledBack.map(({ name }) => name)
   const [first] = names
   if (deployment?.rollbackTo !== undefined || first !== undefined)

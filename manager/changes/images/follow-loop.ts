@@ -13,6 +13,8 @@ import { stackLabel } from '#model/stacks/stack.js'
 import { holdsSchedules, scheduleHoldRemedy } from '../../activities/rules/schedule-hold.js'
 import { Refusal } from '../../specs/access/refusal.js'
 import { holdOf } from '../../stacks/rules/hold.js'
+import { nameActivity } from '../../stacks/rules/operations/activity-text.js'
+import { findBlocker } from '../../stacks/rules/operations/turns.js'
 import { sourceOf } from '../../stacks/rules/source.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
@@ -29,6 +31,7 @@ const pauseMaxMs = 3_600_000
 /** A wait for another deployment is ordinary for this long. */
 const turnWaitMaxMs = 15 * 60_000
 
+const stackTables = ['stack', 'stackGrants', 'stackSource', 'stackRestore', 'cluster']
 const codes = ['image-unreadable', 'image-available', 'image-waiting'] as const
 
 /** Why a new digest is not deployed. */
@@ -83,7 +86,7 @@ class ImageFollower implements LoopHandler {
       if (this.followers.delete(id)) this.isDue = true
       if (change.action !== 'remove' && followLabel in spec.labels) this.followers.add(id)
       this.isDue ||= this.followers.has(id)
-    } else if (this.followers.size > 0 && ['stack', 'stackGrants', 'stackSource', 'cluster'].includes(change.table)) {
+    } else if (this.followers.size > 0 && stackTables.includes(change.table)) {
       this.isDue = true
       // An admin may have just added the grant that was missing.
       if (change.table === 'stackGrants' && !deepEqual(change.old?.grants ?? [], change.object.grants))
@@ -159,11 +162,17 @@ class ImageFollower implements LoopHandler {
         cause: 'this swarm was restored from a backup',
         remedy: asSentence(scheduleHoldRemedy),
       }
+    const activity = findBlocker(tx, 'followed-image', { stack })?.activity
+    // A download may rightly take hours, and a restore that is stuck has a problem of its own.
+    if (activity && 'restore' in activity)
+      return {
+        level: 'warning',
+        cause: `it waits for ${nameActivity(activity)}`,
+        remedy: `See "skep status ${stack}".`,
+      }
+    if (!activity && !openRolloutOf(service)) return undefined
     const revision = tx.get('stack', stack)?.revisions.at(-1)
-    const source = sourceOf(tx, stack)
-    const commitSinceMs =
-      source?.head?.state === 'deploying' && source.error === '' ? source.meta.updatedAtMs : undefined
-    if (revision?.outcome !== 'running' && !openRolloutOf(service) && commitSinceMs === undefined) return undefined
+    const commitSinceMs = activity?.kind === 'build' ? sourceOf(tx, stack)?.meta.updatedAtMs : undefined
     const changedAtMs = service.specChangedAtMs ?? service.meta.createdAtMs
     const sinceMs = Math.max(revision?.timeMs ?? 0, changedAtMs, commitSinceMs ?? 0)
     const leftMs = sinceMs + turnWaitMaxMs - this.deps.clock.nowMs()

@@ -6,7 +6,9 @@ import type { Service } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { isSingleOfProject, mayJoinGroup } from '#model/stacks/task-groups.js'
 import type { Task } from '#model/task.js'
-import { explainClaim } from '../../stack-copies/rules/restore-gates.js'
+import type { Activity } from '../../stacks/rules/operations/activities.js'
+import { explainActivity } from '../../stacks/rules/operations/activity-text.js'
+import { findBlocker } from '../../stacks/rules/operations/turns.js'
 import { GroupPlacer, notActive } from './group-placer.js'
 import { allSlotsOf, findPathProblem, groupsOn, groupWith, involves, type VolumeGroup } from './groups.js'
 import { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
@@ -105,7 +107,11 @@ export class MovePlanner {
   /** `exclude` has to refuse the source. */
   chooseTargetAmong(group: VolumeGroup, exclude: Exclusion, purpose?: 'drain' | 'copy'): PlannedMove {
     const hasVolumes = group.volumes.length > 0
-    const problem = hasVolumes ? this.sourceProblem(group) : undefined
+    const activity = hasVolumes ? this.findActivity(group) : undefined
+    const busy = activity && explainActivity(activity)
+    const problem = hasVolumes
+      ? (this.sourceProblem(group) ?? (activity?.kind === 'move' ? busy : undefined))
+      : undefined
     if (problem !== undefined) return this.describe(group, undefined, problem)
     const refuse: Exclusion = (node) =>
       exclude(node) ?? (hasVolumes && lacksRsync(this.tx, node.id) ? withoutRsync : undefined)
@@ -121,7 +127,7 @@ export class MovePlanner {
     }
     // A move that fails with a target leaves its tasks running. A standby copy is worth having on any node.
     const ofPaths = purpose === 'drain' ? this.pathProblem(group, target) : undefined
-    const obstacle = ofPaths ?? (purpose === 'copy' ? undefined : explainClaim(this.tx, this.source.id, group.volumes))
+    const obstacle = ofPaths ?? (purpose === 'copy' ? undefined : busy)
     if (obstacle !== undefined) return this.describe(group, target, obstacle)
     if (purpose === 'drain' && this.staysAway(group, target))
       return {
@@ -135,14 +141,20 @@ export class MovePlanner {
   /** The move to a given node, which counts as ready unless it is down: after an election, no node is for a moment. */
   planTo(volumes: string[], target: Node): PlannedMove {
     const group = groupWith(this.groups, volumes)
+    const activity = this.findActivity(group)
     return this.describe(
       group,
       target,
-      explainClaim(this.tx, this.source.id, group.volumes) ??
-        this.sourceProblem(group) ??
-        this.targetProblem(group, target) ??
-        '',
+      (activity && explainActivity(activity)) ?? this.sourceProblem(group) ?? this.targetProblem(group, target) ?? '',
     )
+  }
+
+  /** What keeps the volumes on the source at present. After its switch, an earlier move only makes a new one queue. */
+  private findActivity({ volumes, slots }: VolumeGroup): Activity | undefined {
+    const nodeId = this.source.id
+    const moves = this.placer.otherMoves(volumes).filter((move) => isBeforeSwitch(move) && involves(move, nodeId))
+    const stack = slots[0]?.service.spec.labels[stackLabel] ?? ''
+    return findBlocker(this.tx, 'move', { stack, data: volumes, nodeId, moves })?.activity
   }
 
   private excluding(excludedIds: readonly string[], ofSource: Refusal): Exclusion {
@@ -164,9 +176,6 @@ export class MovePlanner {
       return `${name} is down. Bring it back${suggestCopies(tx, source.id, volumes[0] ?? '')}`
     if (diskFaultOf(source)?.kind === 'disk-hangs')
       return `the disk of ${name} hangs. If that lasts, turn the host off${suggestCopies(tx, source.id, volumes[0] ?? '')}`
-    const other = this.placer.otherMoves(volumes).find((move) => isBeforeSwitch(move) && involves(move, source.id))
-    if (other)
-      return `${other.volumes.join(', ')} is moving from ${other.sourceName} to ${other.targetName} already. Wait for that move, or cancel it`
     const [tie] = slots.flatMap(({ service, slot }) => findDirectoryObstacle(tx, service, slot, source.id) ?? [])
     if (tie !== undefined) return tie
     // A drain stops the tasks that stay with no volume.

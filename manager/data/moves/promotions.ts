@@ -2,7 +2,7 @@ import { must } from '#base/assert.js'
 import { TimeLimit } from '#base/clock.js'
 import { conflict, kindOf, messageOf, notFound, unavailable } from '#base/errors.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
-import { hasEnded, type PlannedPromotion, type VolumeMove } from '#model/data/volume-move.js'
+import type { PlannedPromotion, VolumeMove } from '#model/data/volume-move.js'
 import { generalStopCommand } from '#model/data/volume-backup.js'
 import { commandToRestoreElsewhere } from '#model/data/volume-copy.js'
 import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
@@ -10,9 +10,10 @@ import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-step
 import { Availability, hasFailedDisk, NodeState, nodeName } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { taskName } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import { explainClaim } from '../../stack-copies/rules/restore-gates.js'
+import { explainRefusal } from '../../stacks/rules/operations/turns.js'
 import { groupsOn, groupWith, isNameInUse } from './groups.js'
 import type { StepDeps } from './steps.js'
 import { findUncleanTarget } from './takeovers.js'
@@ -46,8 +47,11 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
   const sourceName = source ? nodeName(source) : standby.primaryName
   const [first = ''] = standby.volumes
   const refuse = (problem: string): Error => conflict(`cannot promote ${standby.volumes.join(', ')}: ${problem}`)
-  const claim = explainClaim(tx, standby.primaryId, standby.volumes)
-  if (claim !== undefined) throw refuse(claim)
+  const { volumes, slots } = groupWith(groupsOn(tx, standby.primaryId), goodCopyOf(standby)?.volumes ?? standby.volumes)
+  const stack = slots[0]?.service.spec.labels[stackLabel] ?? ''
+  const data = [...standby.volumes, ...volumes]
+  const refusal = explainRefusal(tx, 'failover', { stack, data, nodeId: standby.primaryId })
+  if (refusal !== undefined) throw refuse(refusal)
   const isReady = source?.status.state === NodeState.ready
   const isGone = isReady && standby.volumes.some((name) => hasVanished(tx, source.id, name))
   const isBroken = isReady && !isGone && hasFailedDisk(source)
@@ -74,9 +78,6 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
     throw refuse(
       `its standby copy is on ${targetName}, which takes no tasks. Run "skep node update --availability active ${nodeReference(tx, target.id, targetName)}"`,
     )
-  const { volumes, slots } = groupWith(groupsOn(tx, standby.primaryId), copy.volumes)
-  const running = volumes.flatMap((name) => tx.movesOfVolume(name)).find((move) => !hasEnded(move))
-  if (running) throw refuse(`it is on its way to ${running.targetName}. "skep volume moves" says what that waits for`)
   // On a node with a failed disk, the promotion stops the tasks itself: see `awaitsWriters`.
   const writer =
     isGone && tasksUsingVolumes(tx, source.id, volumes).find(({ status }) => status.state > TaskState.preparing)

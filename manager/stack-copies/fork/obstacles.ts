@@ -7,8 +7,8 @@ import type { ForkRequest } from '#model/stacks/stack-fork.js'
 import { isDrillCopyName, isRehearsalName, isThrowawayName, withoutRehearsal } from '#model/stacks/stack-seal.js'
 import { checkStackName, shortName } from '#model/stacks/stack.js'
 import type { ChangeDeps } from '../../control/deps.js'
+import { checkTurn } from '../../stacks/rules/operations/turns.js'
 import { listStackData } from '../../volume-copies/inventory/stack-data.js'
-import { listRunningMigrations } from '../../orchestrator/rules/migrations.js'
 import { checkMayFork } from '../../specs/access/forks.js'
 import { hasServicesOrNetworks } from '../../stacks/rules/existence.js'
 import { membersOf } from '../../stacks/rules/members.js'
@@ -17,7 +17,6 @@ import { sourceOf } from '../../stacks/rules/source.js'
 import type { ReadTx } from '../../store/store.js'
 import type { PlannedRestore } from '../restore/plan.js'
 import { objectNameLengthMax } from '../rules/copy/names.js'
-import { hasMixedData } from '../rules/restore-gates.js'
 import { findRunningRestore } from '../rules/restores.js'
 
 /** A copy answers to the names of all its ancestors, so each generation has more aliases. */
@@ -47,13 +46,7 @@ function checkOriginal(tx: ReadTx, original: string): void {
   if (isThrowawayName(original)) throw invalid(`${original} is about to be removed: fork its original`)
   if (listAncestors(tx, original).length >= ancestorsMax)
     throw invalid(`${original} is the last of ${ancestorsMax} forks in a row: fork an earlier one`)
-  if (hasMixedData(tx, original) || findRunningRestore(tx, original))
-    throw conflict(`stack ${original} is being restored. Fork it when that has ended`)
-  const newest = tx.get('stack', original)?.revisions.at(-1)
-  if ((newest?.outcome === 'running' && !newest.isScaling) || listRunningMigrations(tx, original).length > 0)
-    throw conflict(
-      `stack ${original} is being deployed, so its code and data may not match. Wait until "skep stack history ${original}" shows the outcome`,
-    )
+  checkTurn(tx, 'fork', { stack: original })
 }
 
 /** The fork would replace whatever has one of its names, and the end of its lifetime would remove all volumes with its label. */

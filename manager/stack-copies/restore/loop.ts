@@ -16,6 +16,7 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 import { runBackupJob } from '../rules/node-jobs.js'
 import { withOutcome } from '../rules/restores.js'
 import { findSnapshotOf } from './from-snapshot.js'
+import { findRestoreWait } from './obstacles.js'
 import { listUnsettledSnapshots, settleSnapshots } from './settle-snapshots.js'
 import { RestoreSteps, type RestoreDeps } from './steps.js'
 import { advanceRestore, headStartMs } from './transitions.js'
@@ -117,7 +118,7 @@ class StackRestorer implements LoopHandler {
     for (const { nodeId, restoreId } of restore.leftovers)
       if (isReady(nodeId) || !view.get('node', nodeId))
         this.cleanups.start(`${restoreId} ${nodeId}`, { stack: restore.id, nodeId, restoreId })
-    if (findSnapshotOf(view, restore)?.state === 'taking') return
+    if (findSnapshotOf(view, restore)?.state === 'taking' || findRestoreWait(view, restore)) return
     const key = workKeyOf(restore)
     // After an election, a plan would find no room on the nodes that have yet to report.
     const isEarly =

@@ -1,18 +1,21 @@
 import { conflict, messageOf, StatusError, withMessage } from '#base/errors.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
-import type { RestoreOrder, RestorePart } from '#model/backups/stack-restore.js'
+import type { RestoreOrder, RestorePart, StackRestore } from '#model/backups/stack-restore.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
-import { hasEnded } from '#model/data/volume-move.js'
 import { protectedError } from '#model/access/protection.js'
+import type { Failure } from '#model/monitoring/failure.js'
 import type { AskDeps } from '#model/questions/question.js'
 import { checkStackName } from '#model/stacks/stack.js'
-import { listRunningMigrations, waitForMigration } from '../../orchestrator/rules/migrations.js'
+import { waitForMigration } from '../../orchestrator/rules/migrations.js'
 import { checkMayFork } from '../../specs/access/forks.js'
 import { checkMayDeploy } from '../../specs/access/refusal.js'
 import { shownServiceName } from '../../specs/access/shown-names.js'
 import { explainHold, holdOf } from '../../stacks/rules/hold.js'
 import { membersOf } from '../../stacks/rules/members.js'
+import { nameActivity } from '../../stacks/rules/operations/activity-text.js'
+import type { Operation } from '../../stacks/rules/operations/table.js'
+import { checkTurn, findBlocker } from '../../stacks/rules/operations/turns.js'
 import { isProtected } from '../../stacks/rules/protection.js'
 import { sourceOf } from '../../stacks/rules/source.js'
 import type { ReadTx } from '../../store/store.js'
@@ -20,7 +23,6 @@ import { rightsOf } from '../../users/rules/rights.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { findBackupPlace } from '../rules/place.js'
 import { hasMixedData } from '../rules/restore-gates.js'
-import { listSnapshots } from '../rules/snapshots.js'
 import { placeNameOf, type DataGroup } from './contents.js'
 import { findHome, listOtherUsers } from './homes.js'
 
@@ -45,37 +47,41 @@ export function checkMayRestore(tx: ReadTx, order: RestoreOrder): void {
   const { stack, actor } = order
   const { isCopy, isUnattended } = policyOf(order)
   checkRights(tx, order)
+  checkRestoreTurn(tx, order, [])
   // Only another restore can start a stack whose restore has broken off.
   if (isUnattended || hasMixedData(tx, stack)) return
   const exists = membersOf(tx, stack, 'service').length > 0
   if (isCopy && (exists || sourceOf(tx, stack)))
     throw conflict(`stack ${stack} exists already: choose another name for the copy`)
   if (exists && isProtected(tx, stack)) throw protectedError(stack, `a ${policyOf(order).name} cannot replace its data`)
-  if (order.kind === 'rollback') checkDataAtRest(tx, stack)
   // A rollback holds a followed stack, which must not keep its deployer from undoing it.
   if (order.kind === 'rollback' && !holdOf(tx, stack)?.isByAdmin) return
   const hold = explainHold(tx, stack, actor)
   if (hold !== undefined) throw new StatusError('forbidden', hold)
 }
 
-/** The swap would change the data under a snapshot, and the stopped stack would have to wait for a migration. */
-function checkDataAtRest(tx: ReadTx, stack: string): void {
-  if (listSnapshots(tx, stack).some(({ state }) => state === 'taking'))
-    throw conflict(`a snapshot of stack ${stack} is being taken. Wait until that has ended`)
-  const [migration] = listRunningMigrations(tx, stack)
-  if (migration)
-    throw conflict(
-      `the migration ${migration.spec.name} still runs. Wait for it. ${waitForMigration(migration).remedy}`,
-    )
+/** A restore that has begun has its id. */
+type Asker = RestoreOrder & { restoreId?: string }
+
+const operationOf = ({ kind }: Asker): Operation => (kind === 'rollback' ? 'data-rollback' : 'restore')
+
+/** Throws if an activity refuses the restore. Only a plan knows its `data`. Any restore writes to its stack, even that of a copy. */
+export function checkRestoreTurn(tx: ReadTx, order: Asker, data: readonly string[]): void {
+  const { kind, stack, original, restoreId } = order
+  if (kind === 'copy') checkTurn(tx, 'copy', { stack: original })
+  checkTurn(tx, operationOf(order), { stack, data, restoreId })
 }
 
-export function checkNoMoves(tx: ReadTx, groups: readonly DataGroup[]): void {
-  const names = groups.flatMap(({ targets }) => targets.map(placeNameOf))
-  const move = tx
-    .list('volumeMove')
-    .find((one) => !hasEnded(one) && [...one.volumes, one.directory ?? ''].some((name) => names.includes(name)))
-  const [volume] = move?.volumes ?? []
-  if (move) throw conflict(`volume ${volume} is being moved. Wait until "skep volume moves" shows that it has arrived`)
+/** What a restore that has staged its data waits for before it replaces the services. */
+export function findRestoreWait(tx: ReadTx, restore: StackRestore): Failure | undefined {
+  const { stack, restoreId, phase, parts } = restore
+  if (phase !== 'staging' || parts.some(({ state }) => state === 'planned')) return undefined
+  const blocker = findBlocker(tx, operationOf(restore), { stack, data: [], restoreId })
+  if (blocker?.action !== 'wait') return undefined
+  const { activity } = blocker
+  return activity.kind === 'migration'
+    ? waitForMigration(activity.service)
+    : { kind: 'waiting', detail: `waits for ${nameActivity(activity)}` }
 }
 
 /** Throws if a service outside the stack uses data that is replaced. Returns notes about those that a user has stopped. */

@@ -14,7 +14,7 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import { listContents, placeNameOf, type DataGroup } from './contents.js'
 import { checkSnapshotNodes } from './from-snapshot.js'
 import { findHome } from './homes.js'
-import { checkMayRestore, checkNoMoves, checkOtherUsers } from './obstacles.js'
+import { checkMayRestore, checkOtherUsers, checkRestoreTurn } from './obstacles.js'
 import { DataPlacer } from './placement.js'
 import { writeRestore, type Restoration } from './write-restore.js'
 
@@ -47,7 +47,11 @@ export async function planRestore(
   const isSealed = decided?.isSealed ?? (seal === 'always' || (seal === 'if-the-original-exists' && hasOriginal))
   const { objects, groups: all, notes } = listContents(order, description, isSealed)
   const groups = all.filter(({ saved }) => decided?.parts.some((part) => part.snapshotId === saved.snapshotId) ?? true)
-  checkNoMoves(before, groups)
+  checkRestoreTurn(
+    before,
+    order,
+    groups.flatMap(({ targets }) => targets.map(placeNameOf)),
+  )
   if (isFromSnapshot(order)) checkSnapshotNodes(before, order, groups)
   const restoration = { order, description, objects, isSealed }
   const copy = deps.store.fork()

@@ -7,7 +7,7 @@ import { chooseStackBackup } from '#model/backups/backup-choice.js'
 import { leftOutReasons } from '#model/backups/left-out.js'
 import { policyOf } from '#model/backups/restore-kind.js'
 import type { RestoreControl, RestorePlan, RestoreRequest } from '#model/backups/restore-requests.js'
-import { isPreparing, type RestorePart, type StackRestore } from '#model/backups/stack-restore.js'
+import type { RestorePart, StackRestore } from '#model/backups/stack-restore.js'
 import { describeAuthor } from '#model/backups/twin-swarms.js'
 import type { ServiceId } from '#model/ids.js'
 import { ask } from '#model/questions/question.js'
@@ -16,11 +16,12 @@ import type { ChangeDeps } from '../../control/deps.js'
 import { findOutsideWriters } from '../../control/outside-writers.js'
 import { checkMayDeploy } from '../../specs/access/refusal.js'
 import { membersOf } from '../../stacks/rules/members.js'
+import { stageOf } from '../../stacks/rules/operations/activities.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { cancelRestore, findRunningRestore, replaceRestore } from '../rules/restores.js'
 import { withSnapshotProgress } from './from-snapshot.js'
 import { findHome, isPath } from './homes.js'
-import { checkMayRestore, checkRights, checkStandaloneUsers, choosePlace } from './obstacles.js'
+import { checkMayRestore, checkRestoreTurn, checkRights, checkStandaloneUsers, choosePlace } from './obstacles.js'
 import { planRestore, type PlannedRestore } from './plan.js'
 import { orderDataRollback, planDataRollback } from './rollback-requests.js'
 
@@ -65,19 +66,7 @@ function orderRestore(tx: WriteTx, { clock, ids }: Deps, { at, ...request }: Res
   const order = { ...request, kind: kindOfRequest(request), actor, backupId: at }
   checkMayRestore(tx, order)
   if (!/^[0-9a-f]{64}$/.test(at)) throw invalid('At must be the BackupID of a plan')
-  const running = findRunningRestore(tx, order.stack)
-  if (running) checkReplaceable(running)
   replaceRestore(tx, order, ids.objectId(), clock.nowMs())
-}
-
-/** Such a restore can neither go back nor on, as when one of its nodes has died. */
-const isStuck = ({ phase, error }: StackRestore): boolean => !isPreparing(phase) && error !== ''
-
-function checkReplaceable(running: StackRestore): void {
-  if (!isStuck(running) && running.phase !== 'starting')
-    throw conflict(
-      `stack ${running.stack} is being restored from ${policyOf(running).source} ${shortId(running.backupId)}. Wait until that has ended`,
-    )
 }
 
 async function describePlan(deps: Deps, { at, ...request }: RestoreRequest, actor: Actor): Promise<RestorePlan> {
@@ -95,9 +84,9 @@ async function describePlan(deps: Deps, { at, ...request }: RestoreRequest, acto
   ])
   const { id: backupId, timeMs, revision } = chooseStackBackup(listing, request.original, at, clock.nowMs())
   const running = findRunningRestore(store.view(), request.stack)
-  if (running?.backupId === backupId && !isStuck(running))
+  if (running?.backupId === backupId && stageOf(running) !== 'stuck-swap')
     return { backupId, timeMs, revision, replaces: false, isRunning: true, parts: running.parts, notes: running.notes }
-  if (running) checkReplaceable(running)
+  checkRestoreTurn(store.view(), { ...asked, backupId }, [])
   const description = likely && likelyId === backupId ? likely : await catalog.readStack(backupId)
   const planned = await planRestore(deps, { ...asked, backupId }, description)
   const { parts } = planned

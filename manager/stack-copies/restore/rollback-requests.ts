@@ -12,13 +12,12 @@ import type { ChangeDeps } from '../../control/deps.js'
 import { findOutsideWriters } from '../../control/outside-writers.js'
 import { membersOf } from '../../stacks/rules/members.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-import { explainRestore } from '../rules/restore-gates.js'
 import { findRunningRestore, replaceRestore } from '../rules/restores.js'
 import { chooseSnapshot, describeDefaultChoice, revisionOfSnapshot } from '../rules/snapshot-choice.js'
 import { confirmSnapshot } from '../rules/snapshot-losses.js'
 import { findSnapshotOf } from './from-snapshot.js'
 import { listMissingImages } from './missing-images.js'
-import { checkMayRestore, checkRights, checkStandaloneUsers } from './obstacles.js'
+import { checkMayRestore, checkRestoreTurn, checkRights, checkStandaloneUsers } from './obstacles.js'
 import { planRestore } from './plan.js'
 import { describeOtherImages, describeStayingData } from './rollback-notes.js'
 
@@ -39,7 +38,7 @@ export async function planDataRollback(
   checkRights(view, orderOf(stack, '', actor))
   const running = describeRunning(view, stack)
   if (running && (revision === 0 || revision === running.revision)) return running
-  checkNoOtherRestore(view, stack)
+  checkRestoreTurn(view, orderOf(stack, '', actor), [])
   if (membersOf(view, stack, 'service').length === 0)
     throw notFound(`stack ${stack} not found. To bring back a removed stack with its data, leave out --data`)
   const snapshot = chooseSnapshot(view, stack, revision)
@@ -72,7 +71,6 @@ export function orderDataRollback(
   actor: Actor,
 ): void {
   checkMayRestore(tx, orderOf(stack, '', actor))
-  checkNoOtherRestore(tx, stack)
   const { id, backupId } = summarize(tx, chooseSnapshot(tx, stack, revision))
   if (id !== planId) throw outdatedPlan(planId, id)
   replaceRestore(tx, orderOf(stack, backupId, actor), ids.objectId(), clock.nowMs())
@@ -100,10 +98,4 @@ function describeRunning(tx: ReadTx, stack: string): RestorePlan | undefined {
     parts,
     notes,
   }
-}
-
-/** Even a swap that is stuck has to end first, because only its nodes know whether they have replaced their data. */
-function checkNoOtherRestore(tx: ReadTx, stack: string): void {
-  const obstacle = findRunningRestore(tx, stack) && explainRestore(tx, stack, false)
-  if (obstacle) throw conflict(obstacle)
 }

@@ -20,7 +20,7 @@ import { runBackupJob } from '../rules/node-jobs.js'
 import { listContents } from './contents.js'
 import { getKeptSnapshot } from './from-snapshot.js'
 import { isPath } from './homes.js'
-import { checkStandaloneUsers, choosePlace } from './obstacles.js'
+import { checkStandaloneUsers, choosePlace, findRestoreWait } from './obstacles.js'
 import { planRestore } from './plan.js'
 import { findReplacedSnapshot, recordReplaced } from './replaced-data.js'
 import { writeRestore } from './write-restore.js'
@@ -41,7 +41,7 @@ export class RestoreSteps {
     private readonly signal: AbortSignal,
   ) {}
 
-  /** Plans, brings the data and images to the nodes, and replaces the services. */
+  /** Plans, brings the data and images to the nodes, and replaces the services unless that has to wait. */
   async prepare(): Promise<void> {
     const description = await this.readDescription()
     if (this.restore.phase === 'planning') {
@@ -50,6 +50,7 @@ export class RestoreSteps {
     }
     if (!isFromSnapshot(this.restore)) await this.loadImages(description.images)
     await this.stageAll()
+    if (findRestoreWait(this.deps.store.view(), this.restore)) return
     if (!policyOf(this.restore).isThrowaway) await checkStandaloneUsers(this.deps, this.restore.parts, this.signal)
     const planned = await planRestore(this.deps, this.restore, description, this.restore)
     await this.deps.store.update(
@@ -74,6 +75,7 @@ export class RestoreSteps {
   }
 
   private *replaceServices(tx: WriteTx, restoration: Parameters<typeof writeRestore>[2]) {
+    if (findRestoreWait(tx, this.restore)) return
     const { revision } = yield* writeRestore(tx, this.deps, restoration)
     this.write(tx, () => ({ phase: 'stopping', isMixed: true, revision }))
   }

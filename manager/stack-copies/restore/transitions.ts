@@ -8,7 +8,7 @@ import {
   type StackRestore,
 } from '#model/backups/stack-restore.js'
 import { failureOfRevision } from '#model/monitoring/failure-of.js'
-import type { Failure } from '#model/monitoring/failure.js'
+import { hasKind, type Failure } from '#model/monitoring/failure.js'
 import { NodeState } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
@@ -18,6 +18,7 @@ import type { ReadTx } from '../../store/store.js'
 import { findReplicaSet, hasPrimary } from '../rules/newest-members.js'
 import { waitForRestore } from '../rules/restore-gates.js'
 import { withOutcome } from '../rules/restores.js'
+import { findRestoreWait } from './obstacles.js'
 
 /** Some software needs the late members before any member works, so they do not wait for ever. */
 export const headStartMs = 45_000
@@ -28,7 +29,7 @@ export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number)
   const fail = (failure: Failure): StackRestore => withOutcome(restore, 'failed', failure, nowMs)
   const lost = parts.find(({ nodeId, state }) => state !== 'swapped' && isLost(tx, nodeId))
   if (isPreparing(phase))
-    return lost ? fail({ kind: 'node-lost', nodeId: lost.nodeId, nodeName: lost.nodeName }) : restore
+    return lost ? fail({ kind: 'node-lost', nodeId: lost.nodeId, nodeName: lost.nodeName }) : showWait(tx, restore)
   // A swap that makes progress ends first, so that a removed stack leaves data of one moment.
   const isSwapping = phase === 'swapping' && restore.error === ''
   if ((isMixed || phase === 'starting') && !isSwapping && membersOf(tx, stack, 'service').length === 0)
@@ -48,6 +49,14 @@ export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number)
   if (revision?.outcome === 'running') return restore
   if (revision?.outcome === 'completed') return withOutcome(restore, 'done', undefined, nowMs)
   return fail((revision && failureOfRevision(revision)) ?? { kind: 'stack-changed' })
+}
+
+function showWait(tx: ReadTx, restore: StackRestore): StackRestore {
+  const wait = findRestoreWait(tx, restore)
+  // Any other failure is that of a step, and stays until the next phase.
+  if (!wait && !hasKind(restore.failure, 'migration-running', 'waiting')) return restore
+  const next = withFailure(restore, wait)
+  return next.error === restore.error ? restore : next
 }
 
 function isLost(tx: ReadTx, nodeId: string): boolean {

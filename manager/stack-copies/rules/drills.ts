@@ -5,6 +5,7 @@ import type { BackupDrill, DrillRun } from '#model/backups/backup-drill.js'
 import { checkStackName, stackLabel } from '#model/stacks/stack.js'
 import { drillCopyNameOf } from '#model/stacks/stack-seal.js'
 import { memberKinds } from '../../stacks/rules/members.js'
+import { checkTurn } from '../../stacks/rules/operations/turns.js'
 import { sealStack } from '../../stacks/rules/seal.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { findBackupPlace } from './place.js'
@@ -14,6 +15,7 @@ import { backupPolicyOf, listSavedServices } from './policy.js'
 export function requestDrill(tx: WriteTx, stack: string, ids: IdSource, nowMs: number): BackupDrill {
   checkStackName(stack)
   checkHasBackup(tx, stack)
+  checkTurn(tx, 'test', { stack })
   const old = tx.get('backupDrill', stack)
   if (old?.run) return old
   let copy = drillCopyNameOf(ids.objectId())

@@ -1,6 +1,5 @@
-/* What a restore keeps others from doing. */
-import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
-import { hasRestoreEnded, isPreparing, type RestorePart } from '#model/backups/stack-restore.js'
+/* What a restore keeps tasks and other restores from using. */
+import { isPreparing, type RestorePart } from '#model/backups/stack-restore.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 import type { ReadTx } from '../../store/store.js'
@@ -30,23 +29,4 @@ export function listClaimedParts(tx: ReadTx): (RestorePart & { stack: string })[
     .list('stackRestore')
     .filter(({ phase, isMixed }) => isMixed || isPreparing(phase))
     .flatMap(({ stack, parts }) => parts.map((part) => ({ ...part, stack })))
-}
-
-/** Why these volumes or directories cannot leave the node at present. */
-export function explainClaim(tx: ReadTx, nodeId: string, names: readonly string[]): string | undefined {
-  const isClaimed = listClaimedParts(tx).some(
-    (part) => part.nodeId === nodeId && part.names.some((name) => names.includes(name)),
-  )
-  return isClaimed ? 'its stack is being restored. Try again when that has ended' : undefined
-}
-
-/** Why the stack cannot be changed at present. `isUpkeep` stands for a change that keeps it serving while data is downloaded. */
-export function explainRestore(tx: ReadTx, stack: string, isUpkeep: boolean): string | undefined {
-  const restore = tx.get('stackRestore', stack)
-  if (!restore || !(restore.isMixed || (isPreparing(restore.phase) && !isUpkeep))) return undefined
-  if (hasRestoreEnded(restore.phase))
-    return `the ${policyOf(restore).name} of stack ${stack} has broken off, so its nodes may have data of different moments. ${policyOf(restore).repair}`
-  if (isFromSnapshot(restore))
-    return `stack ${stack} is getting the data of a snapshot. Wait until that ${policyOf(restore).name} has ended`
-  return `stack ${stack} is being restored from a backup. Wait for that, or run the restore's command again to see how far it is`
 }

@@ -16,18 +16,6 @@ export function findRunningRestore(tx: ReadTx, stack: string | undefined): Stack
   return restore && !hasRestoreEnded(restore.phase) ? restore : undefined
 }
 
-/**
- * Whether a restore has yet to put the stack's data in place, or holds members of a cluster back. After that it is an
- * ordinary deployment, which may wait for ever for one task while the others write.
- */
-export function isRestoringData(tx: ReadTx, stack: string): boolean {
-  const restore = findRunningRestore(tx, stack)
-  return (
-    restore !== undefined &&
-    (restore.phase !== 'starting' || restore.parts.some(({ lateUsers }) => lateUsers.length > 0))
-  )
-}
-
 /** Records a restore, which the leader then plans and carries out. Throws `conflict` if the stack has one under way. */
 export function startRestore(tx: WriteTx, order: RestoreOrder, restoreId: string, nowMs: number): void {
   if (findRunningRestore(tx, order.stack)) throw conflict(`stack ${order.stack} is being restored already`)

@@ -4,9 +4,8 @@ import type { KeepSelection } from '#model/backups/backup-jobs.js'
 import type { LeftOut } from '#model/backups/stack-backup.js'
 import { NodeState } from '#model/node.js'
 import type { AskDeps } from '#model/questions/question.js'
+import { explainRefusal } from '../../stacks/rules/operations/turns.js'
 import { runBackupJob } from './node-jobs.js'
-import { awaitsRecovery } from './recovery.js'
-import { hasMixedData } from './restore-gates.js'
 import { describeForSnapshot, listSkippedMounts, listSnapshotData, type SnapshotContents } from './snapshot-contents.js'
 import { listExpendable } from './snapshot-retention.js'
 import { explainTooLarge, listSnapshotNodes } from './snapshots.js'
@@ -69,7 +68,8 @@ export function listKnownObstacles(
   included: readonly IncludedData[] = [],
 ): string[] {
   const { stack } = contents.description
-  if (hasMixedData(tx, stack) || awaitsRecovery(tx, stack)) return ['its data has yet to be restored']
+  const refusal = explainRefusal(tx, 'snapshot', { stack })
+  if (refusal !== undefined) return [refusal]
   const ofNodes = listSnapshotNodes(contents).map(({ nodeId, nodeName }) => {
     const node = tx.get('node', nodeId)
     if (!node) return `node ${nodeName} was removed`

@@ -8,7 +8,7 @@ import { errorLengthMax } from './outcomes.js'
 import { stepOf, type Run, type RunOutcome } from './run.js'
 import { saveData, type GroupResult } from './save-data.js'
 import { saveImages } from './save-images.js'
-import { findObstacle, surveyStack } from './survey.js'
+import { findBackupBlocker, surveyStack } from './survey.js'
 import { findSkipReason, listSkippedParts, toLeftOut, type IncludedData } from '../rules/stack-data.js'
 import { describeStackObjects } from '../rules/stack-objects.js'
 
@@ -83,7 +83,7 @@ function hasChanged({ deps, survey }: Run): boolean {
     `${service.id} ${slot || nodeId} ${source.name}`
   const nodeIds = new Map(survey.included.map((one) => [keyOf(one), one.nodeId]))
   const hasMoved = now.included.some((one) => (nodeIds.get(keyOf(one)) ?? one.nodeId) !== one.nodeId)
-  return hasMoved || (findObstacle(view, now)?.kind ?? 'deployment') !== 'deployment'
+  return hasMoved || findBackupBlocker(view, now, Infinity) !== undefined
 }
 
 function summarize(

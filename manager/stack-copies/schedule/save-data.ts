@@ -9,17 +9,17 @@ import { nextTimeMs } from '#model/data/backup-schedule.js'
 import { partWithin } from '#model/data/directory-move.js'
 import type { BackupProgress, VolumeBackup } from '#model/data/volume-backup.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import { hasEnded } from '#model/data/volume-move.js'
 import { stampField } from '#model/data/volume-stamp.js'
 import { NodeState } from '#model/node.js'
 import { cleanPath } from '#model/data/task-data.js'
+import { stackOf } from '../../stacks/rules/members.js'
+import { explainActivity } from '../../stacks/rules/operations/activity-text.js'
+import { findBlocker } from '../../stacks/rules/operations/turns.js'
 import { findOwnerToCheck, findRole, groupData, listOptedOut, listUsers, type Group } from '../rules/groups.js'
 import { runOnNode, stepOf, type Run } from './run.js'
 import { addRecordedBackup } from '../../data/rules/recorded-backups.js'
 import type { ReadTx } from '../../store/store.js'
 import { findSavedGroup, findSkipReason } from '../rules/stack-data.js'
-import { backupOwnerOf } from '../rules/policy.js'
-import { awaitsRecovery } from '../rules/recovery.js'
 
 export interface GroupResult {
   group: Group
@@ -142,10 +142,11 @@ function checkSavable(tx: ReadTx, { nodeId, mounts }: Group): void {
   if (node.status.state === NodeState.down) throw unavailable('the node is down')
   for (const { obstacle, source, service } of mounts) {
     if (obstacle !== undefined) throw conflict(obstacle)
-    if (!tx.movesOfVolume(source.name).every(hasEnded)) throw conflict(`${source.name} is being moved`)
+    // The services outside stacks are saved with the swarm's state, which waits for nothing.
+    const blocker = findBlocker(tx, 'backup', { stack: stackOf(service) ?? '', data: [source.name] }, Infinity)
+    if (blocker) throw conflict(explainActivity(blocker.activity))
     const location = tx.get('volumeLocation', volumeLocationId(source.name, service.spec.name))
-    if (location?.restore || awaitsRecovery(tx, backupOwnerOf(service.spec)))
-      throw conflict(`${source.name} has yet to be restored`)
+    if (location?.restore) throw conflict(`${source.name} has yet to be restored`)
   }
 }
 

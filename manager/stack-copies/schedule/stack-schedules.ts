@@ -5,10 +5,13 @@ import { canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { defaultBackupSchedule } from '#model/settings/backup-settings.js'
+import { isBeingRestored } from '../../stacks/rules/operations/activities.js'
+import { nameActivity } from '../../stacks/rules/operations/activity-text.js'
+import { backupWaitMaxMs } from '../../stacks/rules/operations/table.js'
 import { EarlyRuns } from './early-runs.js'
 import { stepOf, type StackBackupDeps } from './run.js'
 import { Runner, type BackupJob } from './runner.js'
-import { findObstacle, surveyStack, type Survey } from './survey.js'
+import { findBackupBlocker, surveyStack, type Survey } from './survey.js'
 import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
 import { batch } from '../../store/batch.js'
 import type { Jobs } from '../../store/loop-jobs.js'
@@ -18,13 +21,10 @@ import type { ReadTx, TableName } from '../../store/store.js'
 import { findBackupPlace } from '../rules/place.js'
 import { groupSavedServices } from '../rules/policy.js'
 import { nextRecord, putRecord } from '../rules/records.js'
-import { isRestoringData } from '../rules/restores.js'
 
 /** Changes of the store are collected for this long. */
 const tickMs = 2_000
 const stacksAtOnce = 3
-/** After this time, a backup goes ahead beside a deployment, and fails beside a move or restore. */
-export const waitMaxMs = 15 * 60_000
 /** The recovery file opens nothing without a state, so the first one waits only this long for stacks that cannot start. */
 const firstStateWaitMs = 60_000
 /** A check that is this late goes before the backups that are due. */
@@ -88,7 +88,9 @@ export class StackSchedules {
   observe(change: StoreChange): void {
     if (change.table === 'task') {
       const { object: task, old } = change
-      this.isStale ||= old?.status.state !== task.status.state && Boolean(task.spec.container?.mounts.length)
+      // A backup that waits may do so for a migration, which need not have a mount.
+      const mayMatter = this.waitsSinceMs.size > 0 || Boolean(task.spec.container?.mounts.length)
+      this.isStale ||= old?.status.state !== task.status.state && mayMatter
     } else if (change.table === 'stackBackup') {
       if (change.object.requested !== (change.old?.requested ?? 0)) this.lookAgain()
     } else this.isStale ||= !unrelatedTables.includes(change.table)
@@ -169,14 +171,15 @@ export class StackSchedules {
   private startUnlessBlocked(view: ReadTx, job: BackupJob): void {
     const { id } = job.record
     const isFirstState = id === wholeSwarm && !job.record.last
-    const limitMs = isFirstState && this.backups.running().length === 0 ? firstStateWaitMs : waitMaxMs
-    const isLate = this.hasPassed((this.waitsSinceMs.get(id) ?? 0) + limitMs - this.deps.clock.monotonicMs())
-    const obstacle = findObstacle(view, job.survey)
+    const limitMs = isFirstState && this.backups.running().length === 0 ? firstStateWaitMs : backupWaitMaxMs
+    const waitedMs = this.deps.clock.monotonicMs() - (this.waitsSinceMs.get(id) ?? 0)
+    const isLate = this.hasPassed(limitMs - waitedMs)
+    const blocker = findBackupBlocker(view, job.survey, waitedMs)
+    const name = blocker && nameActivity(blocker.activity)
     const awaited =
-      (isLate ? undefined : obstacle?.text) ?? this.findTurnHolder(job.place) ?? this.findEarlierWork(view, job, isLate)
+      blocker?.action === 'wait' ? name : (this.findTurnHolder(job.place) ?? this.findEarlierWork(view, job, isLate))
     if (awaited !== undefined) return this.runner.showProgress(id, stepOf(`waiting for ${awaited}`))
-    const isRefused = obstacle && obstacle.kind !== 'deployment'
-    const refusal = isRefused ? `${obstacle.text} has not ended within ${waitMaxMs / 60_000} minutes` : undefined
+    const refusal = name && `${name} has not ended within ${backupWaitMaxMs / 60_000} minutes`
     this.waitsSinceMs.delete(id)
     this.backups.start(id, { ...job, refusal })
   }
@@ -201,7 +204,7 @@ export class StackSchedules {
   /** The removal of old backups locks the repository, which would hold up a restore. */
   private isCheckDue(view: ReadTx, lateMs: number): boolean {
     const { last, checkedMs = 0 } = view.get('stackBackup', wholeSwarm) ?? {}
-    if (!last || holdsSchedules(view) || view.list('stackRestore').some(({ id }) => isRestoringData(view, id)))
+    if (!last || holdsSchedules(view) || view.list('stackRestore').some(({ id }) => isBeingRestored(view, id)))
       return false
     const nowMs = this.deps.clock.nowMs()
     // A clock that was ahead must not put the checks off.

@@ -1,14 +1,11 @@
 import { createHash } from 'node:crypto'
 import { wholeSwarm } from '#model/backups/stack-backup-record.js'
-import { hasEnded } from '#model/data/volume-move.js'
 import { httpRoutesOf, secretsOf } from '#model/http/http-route.js'
 import { serviceSpec, type Service, type ServiceSpec } from '#model/service.js'
 import { toComparable } from '../../stacks/rules/members.js'
+import { findBlocker, type Blocker } from '../../stacks/rules/operations/turns.js'
 import type { ReadTx } from '../../store/store.js'
 import { backupPolicyOf, listSavedServices } from '../rules/policy.js'
-import { awaitsRecovery } from '../rules/recovery.js'
-import { hasMixedData } from '../rules/restore-gates.js'
-import { isRestoringData } from '../rules/restores.js'
 import { listStackData, type StackData } from '../rules/stack-data.js'
 import { savedSpecOf } from '../rules/stack-objects.js'
 
@@ -34,23 +31,10 @@ export function surveyStack(tx: ReadTx, stack: string, services = listSavedServi
   return { stack, services, schedule, fingerprint, ...listStackData(tx, stack, services) }
 }
 
-/** What a backup waits for, because it would have code and data that do not belong together. */
-export interface Obstacle {
-  kind: 'deployment' | 'move' | 'restore'
-  /** Continues "waiting for". */
-  text: string
-}
-
-export function findObstacle(tx: ReadTx, { stack, services, included }: Survey): Obstacle | undefined {
+/** What a backup that has waited for `waitedMs` still waits for, or fails for. */
+export function findBackupBlocker(tx: ReadTx, { stack, included }: Survey, waitedMs: number): Blocker | undefined {
   if (stack === wholeSwarm) return undefined
-  if (isRestoringData(tx, stack) || hasMixedData(tx, stack) || awaitsRecovery(tx, stack))
-    return { kind: 'restore', text: 'the restore of the stack' }
-  const moving = included.find(({ source }) => !tx.movesOfVolume(source.name).every(hasEnded))
-  if (moving) return { kind: 'move', text: `the move of volume ${moving.source.name}` }
-  const revision = tx.get('stack', stack)?.revisions.at(-1)
-  // A canary may wait for days.
-  if (revision?.outcome !== 'running' || services.some(({ canary }) => canary?.isWaiting)) return undefined
-  return { kind: 'deployment', text: `the deployment of revision ${revision.number}` }
+  return findBlocker(tx, 'backup', { stack, data: included.map(({ source }) => source.name) }, waitedMs)
 }
 
 /** The parts of the swarm's state that are worth a backup of their own. The keys of sign-ins come and go all day. */

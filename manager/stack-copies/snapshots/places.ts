@@ -2,18 +2,22 @@
 import { conflict } from '#base/errors.js'
 import type { SavedGroup } from '#model/backups/stack-backup.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
-import { hasEnded } from '#model/data/volume-move.js'
 import { NodeState } from '#model/node.js'
-import { listRunningMigrations, waitForMigration } from '../../orchestrator/rules/migrations.js'
+import { waitForMigration } from '../../orchestrator/rules/migrations.js'
+import { nameActivity } from '../../stacks/rules/operations/activity-text.js'
+import { findBlocker } from '../../stacks/rules/operations/turns.js'
 import type { ReadTx } from '../../store/store.js'
 import { describeForSnapshot } from '../rules/snapshot-contents.js'
 
 /** Says what has to end before the snapshot can be taken. Undefined if nothing has to. */
 export function findDelay(tx: ReadTx, { stack, description: { data } }: StackSnapshot): string | undefined {
-  const [migration] = listRunningMigrations(tx, stack)
-  if (migration) return `the migration ${migration.spec.name} has to end first. ${waitForMigration(migration).remedy}`
-  const moving = data.flatMap(({ sources }) => sources).find(({ name }) => !tx.movesOfVolume(name).every(hasEnded))
-  if (moving) return `the move of ${moving.name} has to end first`
+  const names = data.flatMap(({ sources }) => sources.map(({ name }) => name))
+  const blocker = findBlocker(tx, 'snapshot', { stack, data: names })
+  if (blocker?.action === 'wait') {
+    const { activity } = blocker
+    const remedy = activity.kind === 'migration' ? `. ${waitForMigration(activity.service).remedy}` : ''
+    return `${nameActivity(activity)} has to end first${remedy}`
+  }
   const silent = data.find(({ nodeId }) => {
     const state = tx.get('node', nodeId)?.status.state
     return state === NodeState.unknown || state === NodeState.disconnected

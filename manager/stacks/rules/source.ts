@@ -1,11 +1,8 @@
-import { isImageFollower } from '#model/images/followed-image.js'
 import { hasOwnFault, mayReturnTo, type StoredRevision } from '#model/stacks/stack-record.js'
 import type { SourceState, StackSource } from '#model/stacks/stack-source.js'
 import type { ReadTx } from '../../store/store.js'
 
 const failedDigestsMax = 50
-/** The commit may be the fix for a rollout that hangs. */
-const imageWaitMaxMs = 5 * 60_000
 
 /** Undefined unless the stack follows a git repository. */
 export function sourceOf(tx: ReadTx, stack: string): StackSource | undefined {
@@ -46,10 +43,4 @@ export function listFailedDigests(tx: ReadTx, source: StackSource): string[] {
 
 export function withDigest(failedDigests: readonly string[], digest: string): string[] {
   return [...failedDigests.filter((one) => one !== digest), digest].slice(-failedDigestsMax)
-}
-
-/** A commit keeps a followed digest. If that has no verdict yet, each would be blamed for the other's failure. */
-export function awaitsImageVerdict(tx: ReadTx, stack: string, nowMs: number): boolean {
-  const last = tx.get('stack', stack)?.revisions.at(-1)
-  return last?.outcome === 'running' && isImageFollower(last.actor) && Math.abs(nowMs - last.timeMs) < imageWaitMaxMs
 }

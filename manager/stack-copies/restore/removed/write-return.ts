@@ -5,6 +5,7 @@ import type { Deployment } from '../../../changes/deployment.js'
 import { writeChanges, type Outcome } from '../../../changes/write-changes.js'
 import type { ChangeDeps } from '../../../control/deps.js'
 import { checkMayDeploy } from '../../../specs/access/refusal.js'
+import { checkTurn } from '../../../stacks/rules/operations/turns.js'
 import { sealStack } from '../../../stacks/rules/seal.js'
 import { sourceOf } from '../../../stacks/rules/source.js'
 import { updateStackRow } from '../../../stacks/rules/stack-row.js'
@@ -12,7 +13,6 @@ import type { Steps } from '../../../store/steps.js'
 import type { ReadTx, WriteTx } from '../../../store/store.js'
 import { rightsOf } from '../../../users/rules/rights.js'
 import { findRemovedStack, wasDeployerOf } from '../../rules/removed-stacks.js'
-import { findRunningRestore } from '../../rules/restores.js'
 import { dropSnapshot } from '../../rules/snapshots.js'
 import { recordDirectories } from '../locations.js'
 import { listUnfinishedRuns, skipMigrations } from '../write-rollback.js'
@@ -39,7 +39,7 @@ export function checkMayReturn(tx: ReadTx, snapshot: StackSnapshot, actor: Actor
   if (state !== 'kept') throw conflict(`stack ${stack} was not kept, because ${error}`)
   if (findRemovedStack(tx, stack)?.meta.version !== meta.version)
     throw conflict(`stack ${stack} was deployed or purged meanwhile`)
-  if (findRunningRestore(tx, stack)) throw conflict(`stack ${stack} is being restored: wait until that has ended`)
+  checkTurn(tx, 'rollback', { stack })
 }
 
 /** Deploys a removed stack as it was. As with `writeChanges`, only a plan may commit an outcome that has errors. */

@@ -247,7 +247,7 @@ describe('a move of a volume', () => {
   it('refuses a second move, and cancelling after the switch', async () => {
     await swarm.deploy('db')
     const { id } = await swarm.move('copy first')
-    await refused('conflict', 'data is moving from n1 to n2 already', request('n3'))
+    await refused('conflict', 'data is being moved from n1 to n2', request('n3'))
     await swarm.resume()
     await refused('conflict', 'move it back instead', swarm.control.cancelVolumeMove(id))
   })

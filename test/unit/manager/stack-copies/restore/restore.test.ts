@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { conflict, StatusError, unavailable } from '#base/errors.js'
-import { findObstacle, surveyStack } from '#manager/stack-copies/schedule/survey.js'
+import { findBackupBlocker, surveyStack } from '#manager/stack-copies/schedule/survey.js'
 import { applyChanges } from '#manager/changes/apply.js'
 import { MovePlanner } from '#manager/data/moves/plan.js'
 import { maintenanceRowOf } from '#manager/stacks/rules/maintenance.js'
@@ -252,8 +252,8 @@ describe('the restore of a stack', () => {
     await using world = await backedUp([specOf('shop_web', 'web', [], spread)], 1)
     await world.start()
     await world.manager.pass(10_000, 2_500)
-    const obstacle = findObstacle(world.view, must(surveyStack(world.view, 'shop'), 'it is backed up'))
-    assert.deepEqual([world.record().phase, obstacle?.kind], ['starting', 'deployment'])
+    const blocker = findBackupBlocker(world.view, must(surveyStack(world.view, 'shop'), 'it is backed up'), 0)
+    assert.deepEqual([world.record().phase, blocker?.activity.kind], ['starting', 'deployment'])
   })
 
   it('gives each node of a global service its own data', async () => {
