@@ -24,6 +24,7 @@ import { apiFieldsPage } from './api-fields.js'
 import { clientPage } from './client-reference.js'
 import { composeSchemaText } from './compose-schema.js'
 import { formatReleaseTable, formatTable, generatedTable } from './markdown-table.js'
+import { operationTables } from './operation-tables.js'
 
 /** Takes a text as it is in the repository, and returns what it should be. */
 type Update = (previous: string) => string
@@ -39,6 +40,7 @@ export const pageUpdates: Readonly<Record<string, Update>> = {
   'docs/reference/configuration.md': replaceTable(unsupportedSettingsTable),
   'docs/reference/labels.md': replaceTable(labelsTable),
   'docs/reference/metrics.md': replaceTable(metricsTable),
+  'docs/reference/operations.md': replaceTable(operationTables),
   'docs/reference/problems.md': replaceTable(problemTables),
 }
 

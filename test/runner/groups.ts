@@ -15,7 +15,9 @@ const everydaySuites = ['unit', 'sim', 'conformance']
 export const longFiles = [
   'conformance/docker-client',
   'conformance/wrong-bodies',
+  'sim/cluster/all-operation-pairs',
   'sim/cluster/interrupted-snapshots',
+  'sim/cluster/operation-pairs',
   'sim/cluster/lives',
   'sim/key-renewal',
   'sim/planted/planted',
@@ -92,10 +94,14 @@ export const gateLabs = [
   'compose/deploy-check',
 ].map((name) => `test/e2e/${name}.test.ts`)
 
-/** The gate is this fixed list, whatever a commit changes. The planted faults test the simulation, not the product. */
+/**
+ * The gate is this fixed list, whatever a commit changes. The planted faults test the simulation, not the product.
+ * It has only a share of the pairs of operations.
+ */
 function isInGate(job: Job): boolean {
   if (!('suite' in job) || isShort(job)) return true
   if (job.suite.name === 'e2e') return job.files.some((file) => gateLabs.includes(file))
+  if (job.files.includes('test/sim/cluster/all-operation-pairs.test.ts')) return false
   return [...everydaySuites, 'kernel'].includes(job.suite.name) && !job.name.startsWith('test/sim/planted/')
 }
 

@@ -12,7 +12,7 @@ import { StaysWithinBudget } from './budgets.js'
 import { CanaryStaysSmall } from './canaries.js'
 import { CommittedState } from './committed-state.js'
 import { EventLog } from './event-log.js'
-import { hostResources, SimHost, type HostWorld } from './host.js'
+import { hostResources, SimHost, type HostOutside, type HostWorld } from './host.js'
 import { TakesEffectOnce } from './late-calls.js'
 import { updateAt } from './leader-update.js'
 import { OneWriter } from './one-writer.js'
@@ -63,6 +63,8 @@ export class SimCluster {
   readonly state: CommittedState
   /** The release that daemons report. Without one, managers ask them no question that a later release has added. */
   release = ''
+  /** Set it before the first host starts. Without it, the swarm has no backups and follows nothing. */
+  outside: HostOutside | undefined
   private readonly violations: string[] = []
   private readonly world: HostWorld
 
@@ -146,6 +148,7 @@ export class SimCluster {
       note,
       violation,
       release: () => this.release,
+      outside: () => this.outside,
       idleMsOf: (taskId) => this.sleep.idleMsOf(taskId),
       write: (name) => {
         for (const { host, container } of this.containers.all) if (host === name) writes.write(host, container)

@@ -50,6 +50,8 @@ export class SimEngine {
   luck: EngineLuck = goodLuck
   /** Whether a move keeps containers from using the volume. */
   isLocked: (volume: string) => boolean = () => false
+  /** Whether a container that would exit or become healthy has to wait with that. */
+  isHeld: (container: SimContainer) => boolean = () => false
   readonly containers = new Map<string, SimContainer>()
   private readonly images = new Set<string>()
   private count = 0
@@ -190,7 +192,7 @@ export class SimEngine {
     const { state, body } = container
     const kind = body.Cmd?.[0] ?? (body.Image ?? '').split(':', 1)[0]
     const exitLater = (code: number, afterMs: number, when: () => boolean = () => true): void => {
-      this.clock.setTimer(afterMs, () => {
+      this.afterHold(container, afterMs, () => {
         if (container.state.Pid === state.Pid && container.state.Running && when()) this.exit(container, code)
       })
     }
@@ -201,12 +203,18 @@ export class SimEngine {
       exitLater(this.rng.below(3) === 0 ? 0 : 1, 200 + this.rng.below(20_000), () => this.luck.exits > 0)
     }
     if (!state.Health) return
-    this.clock.setTimer(300 + this.rng.below(1_500), () => {
+    this.afterHold(container, 300 + this.rng.below(1_500), () => {
       if (!container.state.Running) return
       const status = kind === 'sick' ? 'unhealthy' : 'healthy'
       container.state = { ...container.state, Health: { Status: status } }
       this.publish(container, `health_status: ${status}`)
     })
+  }
+
+  private afterHold(container: SimContainer, delayMs: number, act: () => void): void {
+    this.clock.setTimer(delayMs, () =>
+      container.state.Running && this.isHeld(container) ? this.afterHold(container, 1_000, act) : act(),
+    )
   }
 
   private publish({ id }: SimContainer, action: string): void {

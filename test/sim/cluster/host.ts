@@ -17,10 +17,13 @@ import { Semaphore } from '#base/semaphore.js'
 import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import type { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
+import type { GitHost } from '#manager/sources/git-host.js'
 import { newestContainerField } from '#model/containers/container-spec.js'
 import type { NodeDescription, NodeRole } from '#model/node.js'
-import type { BackupJobKind } from '#model/backups/backup-jobs.js'
+import type { OpenCatalog } from '#model/backups/backup-catalog.js'
+import type { BackupJobKind, OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
 import { backupJobShapes } from '#model/questions/backup-job-shapes.js'
+import type { Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { HostPort } from '#model/hosts/unreachable-host.js'
 import { TaskState } from '#model/task-state.js'
@@ -57,9 +60,24 @@ export const hostResources = {
   ],
 }
 
+const failedDisk = {
+  diskProblem: 'its disk has failed',
+  diskFault: { kind: 'disk-failed', detail: 'it is read-only' },
+} as const
 const raftFolder = '/raft'
 /** Enough for a new daemon to look for a manager, and to stop a container. */
 const recoveryMs = 30_000
+
+/** The repositories and registries that a swarm uses. */
+export interface HostOutside {
+  readonly openCatalog: OpenCatalog
+  readonly git: GitHost
+  /** While it is set, no move gets past its first pass. */
+  readonly holdsMoves: boolean
+  addAnswers(host: SimHost, answers: Answers): void
+  /** Undefined while the job goes on. */
+  runJob(host: SimHost, kind: BackupJobKind, order: OrderOf<BackupJobKind>): ResultOf<BackupJobKind> | undefined
+}
 
 export interface HostWorld {
   readonly clock: SimClock
@@ -71,6 +89,7 @@ export interface HostWorld {
   readonly hosts: readonly SimHost[]
   /** The release that daemons report. */
   release(): string
+  outside(): HostOutside | undefined
   log(line: string): void
   note(line: string): void
   violation(what: string): void
@@ -118,6 +137,7 @@ export class SimHost {
   /** When something last happened that delays the daemon's work. */
   private troubledUntilMs = -Infinity
   private hasPower = true
+  private hasFailedDisk = false
   private worker: Worker | undefined
   private session: Session | undefined
   private managerRole: ManagerRole | undefined
@@ -239,7 +259,7 @@ export class SimHost {
       reporter,
       contact,
       listSurvivors: (): TaskStatusUpdate[] => worker.listSurvivors((id) => this.engine.isUp(id)),
-      describe: () => description,
+      describe: () => (this.hasFailedDisk ? { ...description, ...failedDisk } : description),
       advertiseAddress: this.name,
       onQuestion: (kind, body) => this.answer(process, kind, body),
       onManagers: (known) => (this.managers = known),
@@ -334,6 +354,8 @@ export class SimHost {
     // The other volumes of the simulation are not in `rows`, and must not pass for missing.
     if (this.rows.size > 0)
       answers.set(questions.volumeKinds, (names) => names.map((name) => (this.rows.has(name) ? 'local' : 'missing')))
+    const outside = this.world.outside()
+    outside?.addAnswers(this, answers)
     return answers
       .set(questions.probeHost, (asked) => answerProbeHost(asked, (ports) => this.probeHost(process, ports), clock))
       .set(questions.taskIdle, ({ taskId }) => this.world.idleMsOf(taskId))
@@ -341,7 +363,7 @@ export class SimHost {
       .set(questions.heldStamps, () => [])
       .set(questions.volumeMove, async (step) => {
         await takeTime(step.step === 'copy' ? 1_000 : 200)
-        return this.volumes.answer(step)
+        return outside?.holdsMoves && step.step === 'copy' ? { isDone: false } : this.volumes.answer(step)
       })
       .set(questions.volumeStandby, async (step) => {
         await takeTime(200)
@@ -351,8 +373,9 @@ export class SimHost {
       .set(questions.backupJob, async (job) => {
         await takeTime(300)
         const jobKind = job.kind as BackupJobKind
-        const result = this.kept.answer(jobKind, backupJobShapes[jobKind].order(job.order, 'order'))
-        await takeTime(100)
+        const order = backupJobShapes[jobKind].order(job.order, 'order')
+        const result = outside ? outside.runJob(this, jobKind, order) : this.kept.answer(jobKind, order)
+        await takeTime(result ? 100 : 3_000)
         return { result }
       })
       .answer(kind, body)
@@ -389,6 +412,8 @@ export class SimHost {
         this.watchManager(process, manager)
       },
       alertSender: this.world.alertSender,
+      git: this.world.outside()?.git,
+      openCatalog: this.world.outside()?.openCatalog,
       host: {
         network: wire.networkOf(process),
         storage: { disk, segmentBytes: 32 * 1024 },
@@ -450,6 +475,12 @@ export class SimHost {
     this.kill(true)
     this.stranded = true
     this.gone = true
+  }
+
+  /** Only the node's report changes. */
+  setDiskFailed(hasFailed: boolean): void {
+    this.hasFailedDisk = hasFailed
+    this.session?.refresh()
   }
 
   /** The certificate is due for renewal. */

@@ -1,6 +1,6 @@
 /*
  * What becomes of a new operation on a stack while an activity runs there. The compiler demands a cell for each pair, the
- * manual prints the reasons, and test/sim/cluster/operation-pairs.ts runs every pair.
+ * manual prints the reasons, and test/sim/cluster/pairs runs every pair.
  */
 import type { ActivityKind } from './activities.js'
 
@@ -63,7 +63,9 @@ const deployment: Row = {
   ...duringSwap(mixedData),
   'head-start': supersede('The data is in place. The members that are held back still wait for the others.'),
   'half-restored': mixedData,
-  recovery: queue('No task starts before its data is back. You can replace a stack whose recovery has failed.'),
+  recovery: queue(
+    'No task starts before its data is back. A backup then replaces the services, unless its restore fails.',
+  ),
   move: go('Tasks follow their volumes.'),
   migration: queue('A migration is never interrupted, so the services that depend on it wait.'),
   ...duringRevision(newerRevision),
@@ -194,7 +196,11 @@ export const operationTable: Record<Operation, Row> = {
     build: wait(ownVerdict),
   },
   rollback,
-  'service-rollback': { ...rollback, download: keepsServing },
+  'service-rollback': {
+    ...rollback,
+    download: keepsServing,
+    snapshot: go('The snapshot goes on while another service needs it.'),
+  },
   'automatic-rollback': { ...rollback, download: keepsServing, build: deployment.build },
   snapshot: {
     download: go('The data is untouched so far.'),
