@@ -96,6 +96,7 @@ export class ContainerController implements Controller {
   private pullProgress: string | undefined
   /** The ports of a task that is ready by its port, once it is ready. */
   private listening: ListeningPorts | undefined
+  private readonly wasRunning: boolean
   private readonly data: LocalData
   private readonly health: ContainerHealth
   private readonly readiness: ContainerStart
@@ -114,6 +115,7 @@ export class ContainerController implements Controller {
     })
     this.id = task.status.container?.containerId
     this.listening = task.status.container?.listening
+    this.wasRunning = task.status.state >= TaskState.running
   }
 
   get containerId(): string | undefined {
@@ -374,7 +376,8 @@ export class ContainerController implements Controller {
 
   /** The next task of the slot waits for the ports that this one has opened, also those that came after it was ready. */
   private watchLaterPorts(container: ContainerInspectResponse, changed: () => void, signal: AbortSignal): void {
-    if (!this.listening) return
+    // Nobody knows which ports were open while another daemon ran the task.
+    if (!this.listening && this.wasRunning) return
     const onChange = (listening: ListeningPorts): void => {
       this.listening = listening
       changed()

@@ -71,11 +71,11 @@ export interface TaskPorts {
     onProblem: (text: string, isLate?: boolean) => void,
     signal: AbortSignal,
   ): Promise<ListeningPorts | undefined>
-  /** Calls `onChange` whenever the program has opened another port or answered another page, for a limited time. */
+  /** Calls `onChange` whenever the program has opened another port or answered another page. */
   watchLaterPorts(
     task: Task,
     container: ContainerInspectResponse,
-    known: ListeningPorts,
+    known: ListeningPorts | undefined,
     onChange: (listening: ListeningPorts) => void,
     signal: AbortSignal,
   ): Promise<void>

@@ -17,6 +17,7 @@ import type { ListeningPorts, Task } from '#model/task.js'
 import { openWithinMs } from './readiness/awaited-port.js'
 import { explainClosedPort } from './readiness/closed-port-cause.js'
 import { waitForAnswers } from './readiness/open-requests.js'
+import { watchOpenedPorts } from './readiness/opened-ports.js'
 import { waitForPages, watchLaterPages } from './readiness/page-readiness.js'
 import { listPages, type Page } from './readiness/pages.js'
 import { pauseAfter } from './readiness/pause.js'
@@ -31,6 +32,7 @@ import {
   type PortWait,
 } from './readiness/port-readiness.js'
 import { connects } from './readiness/port-survey.js'
+import { listAwaitedSealedSites, sealedAddressOf } from './readiness/sealed-sites.js'
 import type { ClusterTables } from './tables/cluster-tables.js'
 
 interface RoutedPortsDeps extends PortReadinessDeps {
@@ -61,13 +63,18 @@ export class RoutedPorts {
     if (sharedNetworkLabel in task.serviceAnnotations.labels) return undefined
     const wait = { inspect, onProblem, signal }
     const routed = httpAddressOf(task)
+    const sealed = listAwaitedSealedSites(task).routes.map(({ port }) => port)
     if (isReadyByPort(task)) {
-      const listRouted = (): number[] | undefined => (routed === undefined ? [] : this.portsOf(task))
+      const listRouted = (): number[] | undefined =>
+        routed === undefined ? sealed : this.portsOf(task)?.concat(sealed)
       const ports = await waitUntilAnswering(this.deps, task, listRouted, wait)
       const pages = ports && (await waitForPages(this.deps, task, () => this.pagesOf(task), wait))
       return ports && { ...ports, ...(pages && { pages }) }
     }
     if (routed !== undefined) await this.waitForPorts(routed, () => this.portsOf(task), wait)
+    const own = sealedAddressOf(task)
+    if (sealed.length > 0 && own !== undefined && task.jobIteration === undefined)
+      await this.waitForPorts(own, () => sealed, wait)
     if (!mayBeAwaited(task)) return undefined
     const [ingress] = task.networks.find(({ network }) => network.spec.ingress)?.addresses[0]?.split('/') ?? []
     const published = (task.endpoint?.ports ?? []).flatMap(({ protocol, publishMode, targetPort }) =>
@@ -81,18 +88,24 @@ export class RoutedPorts {
   async watchLaterPorts(
     task: Task,
     container: ContainerInspectResponse,
-    known: ListeningPorts,
+    known: ListeningPorts | undefined,
     onChange: (listening: ListeningPorts) => void,
     signal: AbortSignal,
   ): Promise<void> {
     const { clock } = this.deps
+    const published = listPublishedTargets(task)
+    if (!known || !isReadyByPort(task)) {
+      const isWatched = published.length > 0 && task.jobIteration === undefined && hasOwnNetwork(container)
+      if (isWatched) await watchOpenedPorts(clock, container, { reported: known, published }, onChange, signal)
+      return
+    }
     const { pages, ...ports } = known
     let latest = known
     const report = (news: Partial<ListeningPorts>): void => {
       latest = { ...latest, ...news }
       onChange(latest)
     }
-    const watches = [watchLaterPorts(clock, container, ports, report, signal)]
+    const watches = [watchLaterPorts(clock, container, { reported: ports, published }, report, signal)]
     // A restarted version gets no request, because a program may crash on one while its database is down.
     const before = task.listenedBefore?.pages
     if (pages && (!before || before.areAwaited)) {

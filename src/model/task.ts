@@ -51,7 +51,7 @@ export interface Task {
   confinement?: Confinement
   /** The binds that its node creates, as its service had them when the task was created. */
   newPaths?: NewPaths
-  /** The ports that an earlier task of its slot has reported. Absent if none has, or the task is not ready by its port. */
+  /** The ports that an earlier task of its slot has reported. Absent if none has. Only a task that is ready by its port waits for them. */
   listenedBefore?: ListeningPorts
   /**
    * Its service had the defaults of `skep deploy` when the task was created, so its node keeps for it what Compose keeps
@@ -161,7 +161,10 @@ export interface ContainerStatus {
   failsHealthCheck?: boolean
   /** Set while a task that may start slowly fails its health check, and waits for no port. */
   listensUnhealthy?: boolean
-  /** Set once a task that is ready by its port has become ready. Ports that open in the next minute are added. */
+  /**
+   * Set once a task that is ready by its port has become ready, and for another task with published ports after 15 s.
+   * Ports that open later are added.
+   */
   listening?: ListeningPorts
   /** Set if the container has its host name from `Task.hostname`. */
   hostname?: string

@@ -113,6 +113,7 @@ describe('a task with routes', () => {
       files: { write: () => Promise.resolve([]), remove: () => Promise.resolve(), keepOnly: () => Promise.resolve() },
       fileSource: { secret: () => undefined, config: () => undefined },
       drain: () => Promise.resolve(),
+      owners: { volumeLabels: () => undefined, isLocalImage: () => false, checkMayPull: () => Promise.resolve() },
       routedPorts: new RoutedPorts({ tables, clock }),
       limit: new Semaphore(1),
       node: () => ({ id: 'node-id', hostname: 'h', platform: { os: 'linux', architecture: 'x86_64' } }),
@@ -346,6 +347,17 @@ describe('a task with routes', () => {
         [['/', '/api', 'https']],
       )
       assert.deepEqual(await pagesOf(controller), { names: ['a.test/api'] })
+    })
+
+    it("waits in a sealed copy for the port of the original's route", async () => {
+      route('')
+      const labels = { 'skep.ready': 'port', 'skep.sealed.http': 'a.test=80' }
+      const confinement = { stack: 'try', exemptVolumes: [], exemptImages: [], isSealed: true }
+      const sealed = { serviceAnnotations: { name: 'web', labels }, hasDefaults: true, confinement }
+      const { started, reasonAfter } = await start(controllerOf({}, sealed))
+      assert.match((await reasonAfter(40_000)) ?? '', /^waiting for port 80/)
+      await serve(() => 200)
+      await started
     })
 
     it('is late if such a page leads to status 500 for too long', async () => {

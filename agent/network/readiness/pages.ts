@@ -7,8 +7,10 @@ import { requestFor, taskRequestOf } from '#model/monitoring/site-requests.js'
 import { mainAttachmentOf } from '#model/networks/main-network.js'
 import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
 import { publishedPortsOf } from '#model/networks/port-access.js'
+import type { PortConfig } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { askPort, connectIn } from '../ask-port.js'
+import { listAwaitedSealedSites, sealedAddressOf } from './sealed-sites.js'
 
 /** The first page of a route or of a published web port, and the way to ask a task for it. */
 export interface Page {
@@ -25,30 +27,48 @@ export interface Page {
   within?: string
 }
 
+type Published = Pick<PortConfig, 'publishedPort' | 'targetPort'>
+
 /** A service may have a thousand routes, and a version that is broken as a whole shows on any of them. */
 const pagesMax = 8
 
 /** `routes` have the ports on which this task listens. A port with a route is asked only in the route's name. */
 export function listPages(task: Task, routes: readonly HttpRoute[]): Page[] {
-  const routed = httpAddressOf(task)
-  const ofRoutes = routes.flatMap((route): Page[] => {
-    const request = route.redirectsTo === undefined ? taskRequestOf(route) : undefined
-    if (!request || routed === undefined) return []
-    const name = routeAddress(route)
-    const within = route.stripsPrefix ? {} : { within: `${route.path}/` }
-    return [{ name, title: `the route ${name}`, address: routed, port: route.port, request, ...within }]
-  })
-  const [address] = task.networks.find(({ network }) => network.spec.ingress)?.addresses[0]?.split('/') ?? []
-  const ofPorts = publishedPortsOf(task.endpoint).flatMap((published): Page[] => {
-    const { protocol, publishMode, publishedPort, targetPort: port } = published
-    const request = protocol === 'tcp' && publishMode === 'ingress' ? requestFor(published) : undefined
-    if (!request || address === undefined || routes.some((route) => route.port === port)) return []
-    if (`${proxyProtocolLabelPrefix}${publishedPort}` in task.serviceAnnotations.labels) return []
-    return [{ name: `:${port}`, title: `port ${port}`, address, port, request, within: '/' }]
-  })
-  const pages = [...new Map([...ofRoutes, ...ofPorts].map((page) => [page.name, page])).values()].slice(0, pagesMax)
+  const [sealed, own] = [listAwaitedSealedSites(task), sealedAddressOf(task)]
+  const [ingress] = task.networks.find(({ network }) => network.spec.ingress)?.addresses[0]?.split('/') ?? []
+  const isUnrouted = ({ targetPort }: Published): boolean =>
+    ![...routes, ...sealed.routes].some(({ port }) => port === targetPort)
+  const inMesh = publishedPortsOf(task.endpoint).filter(
+    ({ protocol, publishMode, publishedPort }) =>
+      protocol === 'tcp' &&
+      publishMode === 'ingress' &&
+      !(`${proxyProtocolLabelPrefix}${publishedPort}` in task.serviceAnnotations.labels),
+  )
+  const all = [
+    ...routes.flatMap((route) => pageOfRoute(route, httpAddressOf(task))),
+    ...sealed.routes.flatMap((route) => pageOfRoute(route, own)),
+    ...inMesh.filter(isUnrouted).flatMap((port) => pageOfPort(port, ingress)),
+    ...sealed.ports
+      .filter((port) => isUnrouted(port) && !port.usesProxyProtocol)
+      .flatMap((port) => pageOfPort(port, own)),
+  ]
+  const pages = [...new Map(all.map((page) => [page.name, page])).values()].slice(0, pagesMax)
   const [mainAddress] = mainAttachmentOf(task)?.addresses[0]?.split('/') ?? []
   return mainAddress === undefined ? pages : pages.map((page) => ({ ...page, mainAddress }))
+}
+
+function pageOfRoute(route: HttpRoute, address: string | undefined): Page[] {
+  const request = route.redirectsTo === undefined ? taskRequestOf(route) : undefined
+  if (!request || address === undefined) return []
+  const name = routeAddress(route)
+  const within = route.stripsPrefix ? {} : { within: `${route.path}/` }
+  return [{ name, title: `the route ${name}`, address, port: route.port, request, ...within }]
+}
+
+function pageOfPort(published: Published, address: string | undefined): Page[] {
+  const [request, port] = [requestFor(published), published.targetPort]
+  if (!request || address === undefined) return []
+  return [{ name: `:${port}`, title: `port ${port}`, address, port, request, within: '/' }]
 }
 
 /** The status of the task's answer. Undefined if it gives none. Rejects if aborted. */

@@ -1,4 +1,4 @@
-import { delay, type Clock } from '#base/clock.js'
+import { alignedDelayMs, delay, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { familyOf } from '#base/ip-family.js'
 import { readTcpSockets, TcpState, type TcpSocket } from '#engine/kernel/tcp-sockets.js'
@@ -14,6 +14,7 @@ import { findAwaitedPort, openWithinMs, withoutDebuggers, type AwaitedPort } fro
 import { explainClosedPort, isOnLoopback, portsOfSockets } from './closed-port-cause.js'
 import { pauseAfter } from './pause.js'
 import { PortSurvey } from './port-survey.js'
+import { listAwaitedSealedSites } from './sealed-sites.js'
 
 export interface PortReadinessDeps {
   clock: Clock
@@ -34,7 +35,9 @@ const pauseMinMs = 10
 const pauseShare = 0.03
 /** The pauses between the looks for ports that open after the task is ready. They add up to a minute. */
 export const laterLooksMs = [1_000, 3_000, 11_000, 45_000]
-const reportedPortsMax = 64
+/** The pause between further looks, as long as a published port has never been open. */
+export const unusedLookMs = 60_000
+export const reportedPortsMax = 64
 
 const withMoreTime = 'If it needs longer, give it a health check with a start_period'
 const withoutWait = `If it can do without the port at first, set the label ${serviceSettings.ready.label}=started`
@@ -101,17 +104,20 @@ export async function waitUntilAnswering(
 /** A task without the defaults is stopped when it is late, so it gets the longest time. */
 export const lateAfterMs = ({ hasDefaults }: Task, usualMs: number): number => (hasDefaults ? usualMs : openWithinMs)
 
-/** Calls `onChange` whenever the program has opened another port, during a minute. Rejects if aborted. */
+/**
+ * Calls `onChange` whenever the program has opened another port: during a minute, and after that until it has opened all
+ * that are `published`. Rejects if aborted.
+ */
 export async function watchLaterPorts(
   clock: Clock,
   container: ContainerInspectResponse,
-  reported: ListeningPorts,
+  { reported, published }: { reported: ListeningPorts; published: readonly number[] },
   onChange: (listening: ListeningPorts) => void,
   signal: AbortSignal,
 ): Promise<void> {
   let known = reported
-  for (const pauseMs of laterLooksMs) {
-    await delay(clock, pauseMs, signal)
+  for (let look = 0; look < laterLooksMs.length || published.some((port) => !known.ports.includes(port)); look++) {
+    await delay(clock, laterLooksMs[look] ?? alignedDelayMs(clock, unusedLookMs), signal)
     const found = describeListeners(await readTcpSockets(container.State?.Pid ?? 0, [TcpState.listen]))
     // A program that is ending or reloading has closed its ports, and its successor still has to open them.
     if (deepEqual(found, known) || !known.ports.every((port) => found.ports.includes(port))) continue
@@ -140,8 +146,9 @@ export function hasOwnNetwork({ HostConfig: config }: ContainerInspectResponse):
   return !/^(host$|none$|container:)/.test(config?.NetworkMode ?? '')
 }
 
-export function listPublishedTargets({ endpoint }: Task): number[] {
-  return publishedPortsOf(endpoint).flatMap(({ protocol, targetPort }) => (protocol === 'tcp' ? [targetPort] : []))
+export function listPublishedTargets(task: Task): number[] {
+  const published = publishedPortsOf(task.endpoint).filter(({ protocol }) => protocol === 'tcp')
+  return [...published, ...listAwaitedSealedSites(task).ports].map(({ targetPort }) => targetPort)
 }
 
 function listExposed({ Config: config }: ContainerInspectResponse): number[] {

@@ -5,6 +5,7 @@ import { httpLabel, httpRoutesOf } from '#model/http/http-route.js'
 import type { Carrier } from '#model/settings/setting.js'
 import { findSetting } from '#model/settings/settings.js'
 import { projectPathsLabel, replacedPathLabel } from '#model/stacks/project-paths.js'
+import { sealedPortsLabel, sealedRoutesLabel } from '#model/stacks/sealed-sites.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { buildInputsLabel } from '#model/stacks/stack-source.js'
 import { projectLabel } from '#model/stacks/takeover.js'
@@ -68,6 +69,8 @@ export function labelsOn(carrier?: Carrier): Rule<Record<string, string>> {
       if (label === projectLabel && carrier === 'volume' && text === context.stack) return []
       // They only lead later deployments to mounts, which have their own rules.
       if ([projectPathsLabel, replacedPathLabel, volumesFromLabel].includes(label)) return []
+      // They publish nothing, and only have the service's own tasks asked.
+      if (label === sealedRoutesLabel || label === sealedPortsLabel) return []
       if (!reserved.test(label) || label === buildInputsLabel || label === sharedNetworkLabel) return []
       const setting = findSetting(label)
       if (setting && setting.on !== carrier) return `the label ${setting.label} belongs on a ${setting.on}`

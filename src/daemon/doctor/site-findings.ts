@@ -42,8 +42,10 @@ function describeSites(sites: readonly Site[]): Finding[] {
   })
 }
 
-function remedyFor({ Kind, Service, ServiceID, Status }: Site): string {
+function remedyFor({ Kind, Service, ServiceID, Status, IsSealed }: Site): string {
   const logs = ServiceID === undefined ? `"skep logs ${Service}"` : `"skep service logs ${Service}"`
+  if (IsSealed)
+    return `See ${logs}. If it fails only because it is sealed off, give the service the label ${serviceSettings.expectsErrors.label}=true.`
   if (Kind === 'route' && Status === undefined) return `See "skep http ls" and ${logs}.`
   const intent = Status === undefined ? 'the port is meant to be closed, or speaks no HTTP' : 'that status is intended'
   return `See ${logs}. If ${intent}, give the service the label ${serviceSettings.expectsErrors.label}=true.`

@@ -1,5 +1,4 @@
 import type { SiteVerdict } from '#model/monitoring/site.js'
-import { debuggerPorts } from '#model/networks/known-ports.js'
 import { addressPrefix, boundAddressOf } from '#model/networks/port-access.js'
 import type { PortConfig } from '#model/service.js'
 import { unchecked } from './verdicts.js'
@@ -8,13 +7,6 @@ export type Port = Pick<PortConfig, 'protocol' | 'publishedPort' | 'targetPort' 
 
 /** Programs open the ports of a range only when they need them, as an FTP server does. */
 const rangeLengthMin = 5
-
-/** Files often publish 443 beside 80, or a debugger's port, although nothing listens there. */
-export function isOftenUnused({ targetPort }: Port, all: readonly Port[]): boolean {
-  const targets = all.map((one) => one.targetPort)
-  if (targetPort === 443) return targets.includes(80)
-  return debuggerPorts.has(targetPort) && targets.some((one) => !debuggerPorts.has(one))
-}
 
 /** One entry for each port, or range of ports. It has a `verdict` if no connection could tell anything. */
 export function groupPorts<P extends Port>(ports: readonly P[]): { port: P; Address: string; verdict?: SiteVerdict }[] {

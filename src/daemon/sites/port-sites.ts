@@ -2,15 +2,15 @@ import { connect } from 'node:net'
 import { hostname } from 'node:os'
 import { askPort } from '#agent/network/ask-port.js'
 import { httpRoutesOf } from '#model/http/http-route.js'
-import type { SiteVerdict } from '#model/monitoring/site.js'
 import { requestFor } from '#model/monitoring/site-requests.js'
 import { sessionPorts } from '#model/networks/known-ports.js'
 import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
 import { admitsClient, isOpenAt, portName } from '#model/networks/port-access.js'
 import type { PortConfig, Service } from '#model/service.js'
 import { maySleep } from '#model/services/sleep.js'
-import { failsAtHost, judgeReply } from './verdicts.js'
-import { groupPorts, isOftenUnused } from './port-kinds.js'
+import { findPortHistory } from './unused-ports.js'
+import { failsAtHost, judgeReply, type Verdict } from './verdicts.js'
+import { groupPorts } from './port-kinds.js'
 import {
   askTasks,
   describeService,
@@ -31,6 +31,7 @@ const loopback = '127.0.0.1'
 export function listPortChecks(deps: PortCheckDeps, service: Service): SiteCheck[] {
   return groupPorts(listPorts(deps, service)).map(({ port, Address, verdict }) => ({
     site: { Kind: 'port', Address, ...describeService(service) },
+    history: findPortHistory(deps.view, service, port.targetPort),
     run: () => judgeWithoutTasks(deps.view, service) ?? verdict ?? checkPort(deps, service, port),
   }))
 }
@@ -45,7 +46,7 @@ function listPorts({ view }: PortCheckDeps, { id, endpoint }: Service): PortConf
 }
 
 /** Takes the routing mesh where this host is a client like any other, and otherwise asks the tasks. */
-async function checkPort(deps: PortCheckDeps, service: Service, port: PortConfig): Promise<SiteVerdict> {
+async function checkPort(deps: PortCheckDeps, service: Service, port: PortConfig): Promise<Verdict> {
   const { publishMode, publishedPort, targetPort, access } = port
   const { labels } = service.spec
   // The connection would reach the program that has taken the port.
@@ -55,15 +56,10 @@ async function checkPort(deps: PortCheckDeps, service: Service, port: PortConfig
   const request = requestFor(port, isRouted)
   const isInMesh = publishMode === 'ingress' && isOpenAt(access, loopback) && admitsClient(access, loopback)
   const query = { port: targetPort, request }
-  const wasOpen = deps.view
-    .tasksByService(service.id)
-    .some(({ status }) => status.container?.listening?.ports.includes(targetPort))
-  const mayBeUnused = !wasOpen && isOftenUnused(port, service.endpoint?.ports ?? [])
-  if (!isInMesh || maySleep(service.spec) || sessionPorts.has(targetPort))
-    return askTasks(deps, service, query, mayBeUnused)
+  if (!isInMesh || maySleep(service.spec) || sessionPorts.has(targetPort)) return askTasks(deps, service, query)
   const [reply, ofReplica] = await Promise.all([
     askPort(deps, () => connect(publishedPort, loopback), request),
     findBadReplica(deps, service, query),
   ])
-  return ofReplica ?? judgeReply(reply, hasExpectedErrors(labels), mayBeUnused)
+  return ofReplica ?? judgeReply(reply, hasExpectedErrors(labels))
 }

@@ -6,8 +6,8 @@ import { serviceNameLabel } from '#model/hosts/migration.js'
 import { projectOfContainer } from '#model/hosts/moved-containers.js'
 import type { PortQuery, PortReply, SiteVerdict } from '#model/monitoring/site.js'
 import { requestFor } from '#model/monitoring/site-requests.js'
-import { fails, judgeReply } from './verdicts.js'
-import { groupPorts, isOftenUnused, type Port } from './port-kinds.js'
+import { fails, judgeReply, type Verdict } from './verdicts.js'
+import { groupPorts, type Port } from './port-kinds.js'
 import { hasExpectedErrors, type SiteCheck } from './site-check.js'
 
 interface ProjectCheckDeps {
@@ -29,6 +29,7 @@ export function groupByProject(containers: readonly Container[]): Map<string, Co
 export function listProjectChecks(deps: ProjectCheckDeps, project: string, container: Container): SiteCheck[] {
   return groupPorts(listPorts(deps, container)).map(({ port, Address, verdict }) => ({
     site: { Kind: 'port', Address, Service: container.name, Stack: project },
+    history: 'unknown',
     run: () => (container.status === 'running' ? (verdict ?? checkPort(deps, container, port)) : judgeIdle(container)),
   }))
 }
@@ -57,12 +58,8 @@ function judgeIdle({ status, record: { state } }: Container): SiteVerdict {
   return hasCrashed ? fails(`its container exited with code ${state.exitCode}`) : { State: 'stopped', Detail: '' }
 }
 
-async function checkPort(deps: ProjectCheckDeps, container: Container, port: Port): Promise<SiteVerdict> {
+async function checkPort(deps: ProjectCheckDeps, container: Container, port: Port): Promise<Verdict> {
   const { id, record } = container
   const reply = await deps.askContainer({ containerId: id, port: port.targetPort, request: requestFor(port) })
-  return judgeReply(
-    reply,
-    hasExpectedErrors(record.config.Labels ?? {}),
-    isOftenUnused(port, listPorts(deps, container)),
-  )
+  return judgeReply(reply, hasExpectedErrors(record.config.Labels ?? {}))
 }

@@ -10,12 +10,15 @@ import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
-import { fails, judgeReply, unchecked } from './verdicts.js'
+import type { PortHistory } from './unused-ports.js'
+import { fails, judgeReply, unchecked, type Verdict } from './verdicts.js'
 
 /** A site, and the way to learn its state. */
 export interface SiteCheck {
   site: Omit<Site, keyof SiteVerdict>
-  run(): Promise<SiteVerdict> | SiteVerdict
+  /** Only a port has it. */
+  history?: PortHistory
+  run(): Promise<Verdict> | Verdict
 }
 
 export interface ServiceCheckDeps extends AskDeps {
@@ -52,13 +55,8 @@ export function judgeWithoutTasks(view: ReadTx, service: Service): SiteVerdict |
 type TaskQuery = Omit<PortQuery, 'containerId'>
 
 /** Has the nodes ask the service's tasks. The worst answer counts. */
-export async function askTasks(
-  deps: ServiceCheckDeps,
-  service: Service,
-  query: TaskQuery,
-  mayBeUnused = false,
-): Promise<SiteVerdict> {
-  const verdicts = await askEachTask(deps, service, query, mayBeUnused)
+export async function askTasks(deps: ServiceCheckDeps, service: Service, query: TaskQuery): Promise<Verdict> {
+  const verdicts = await askEachTask(deps, service, query)
   return (
     judgeDifference(verdicts) ??
     verdicts.find(({ State }) => State === 'fails') ??
@@ -79,22 +77,18 @@ export async function findBadReplica(
   return judgeDifference(await askEachTask(deps, service, query))
 }
 
-function judgeDifference(verdicts: readonly SiteVerdict[]): SiteVerdict | undefined {
+function judgeDifference(verdicts: readonly Verdict[]): SiteVerdict | undefined {
   const failing = verdicts.filter(({ State }) => State === 'fails')
   if (!failing[0] || failing.length === verdicts.length) return undefined
-  return { ...failing[0], Detail: `${failing[0].Detail} at ${failing.length} of ${verdicts.length} tasks` }
+  const { isClosed: _, ...first } = failing[0]
+  return { ...first, Detail: `${first.Detail} at ${failing.length} of ${verdicts.length} tasks` }
 }
 
 /** Tasks whose nodes cannot be asked are left out. */
-async function askEachTask(
-  deps: ServiceCheckDeps,
-  service: Service,
-  query: TaskQuery,
-  mayBeUnused = false,
-): Promise<SiteVerdict[]> {
-  const askTask = async ({ nodeId, status }: Task): Promise<SiteVerdict[]> => {
+async function askEachTask(deps: ServiceCheckDeps, service: Service, query: TaskQuery): Promise<Verdict[]> {
+  const askTask = async ({ nodeId, status }: Task): Promise<Verdict[]> => {
     const reply = await deps.askOnNode(nodeId, { ...query, containerId: status.container?.containerId ?? '' })
-    return reply ? [judgeReply(reply, hasExpectedErrors(service.spec.labels), mayBeUnused)] : []
+    return reply ? [judgeReply(reply, hasExpectedErrors(service.spec.labels))] : []
   }
   return (await Promise.all(listServingTasks(deps.view, service).slice(0, askedTasksMax).map(askTask))).flat()
 }

@@ -9,6 +9,7 @@ import { errnoOf, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { Container } from '#engine/containers/container.js'
+import { isDrillCopy } from '#manager/stacks/rules/seal.js'
 import type { ReadTx } from '#manager/store/store.js'
 import type { PortQuery, PortReply, Site } from '#model/monitoring/site.js'
 import { ask, canAnswer } from '#model/questions/question.js'
@@ -26,7 +27,9 @@ import { askContainerPort } from './container-port.js'
 import { listPortChecks } from './port-sites.js'
 import { groupByProject, listProjectChecks } from './project-sites.js'
 import { listRouteChecks } from './route-sites.js'
+import { listSealedChecks } from './sealed-sites.js'
 import type { SiteCheck } from './site-check.js'
+import { excuseUnusedPorts, type CheckedSite } from './unused-ports.js'
 
 interface SitesDeps {
   config: Pick<DaemonConfig, 'exec-root'>
@@ -69,11 +72,11 @@ export class Sites {
     const turns = new Semaphore(askedAtOnce)
     // Sites that hang hold up the others, so none is begun after this time.
     const untilMs = clock.monotonicMs() + answerWithinMs
-    const run = async (one: SiteCheck): Promise<Site> => ({
-      ...one.site,
-      ...(clock.monotonicMs() < untilMs ? await one.run() : unchecked('other sites took too long')),
+    const run = async (one: SiteCheck): Promise<CheckedSite> => ({
+      ...one,
+      verdict: clock.monotonicMs() < untilMs ? await one.run() : unchecked('other sites took too long'),
     })
-    return Promise.all(checks.map((one) => turns.run(() => run(one), signal)))
+    return excuseUnusedPorts(await Promise.all(checks.map((one) => turns.run(() => run(one), signal))))
   }
 
   /** The sites of a stack or a service, without those of a Compose project of the same name. */
@@ -113,10 +116,16 @@ export class Sites {
       proxy: { ports: proxy.openPorts, checkSocket: join(proxyDirectoryOf(config['exec-root']), checkSocket) },
       refusedPorts: parts.networkTables.refusedPorts().map(({ port }) => port),
     }
+    // The test of a backup reports on its copy by itself.
+    const isHidden = ({ spec }: Service): boolean =>
+      selection.stack === undefined && isDrillCopy(view, spec.labels[stackLabel])
     const isSelected = (service: Service): boolean =>
-      selectsService(selection, service) && !isJobMode(service.spec.mode)
+      selectsService(selection, service) && !isJobMode(service.spec.mode) && !isHidden(service)
     const services = view.list('service').filter(isSelected)
-    return [...listRouteChecks(deps, isSelected), ...services.flatMap((service) => listPortChecks(deps, service))]
+    return [
+      ...listRouteChecks(deps, isSelected),
+      ...services.flatMap((service) => [...listPortChecks(deps, service), ...listSealedChecks(deps, service)]),
+    ]
   }
 
   private async askOnNode(

@@ -1,12 +1,16 @@
 import { answerWithinMs } from '#agent/network/ask-port.js'
 import { isServerError, type PortReply, type SiteVerdict } from '#model/monitoring/site.js'
 
+export interface Verdict extends SiteVerdict {
+  /** It fails because every task that was asked has refused the connection. */
+  isClosed?: boolean
+}
+
 export const fails = (Detail: string): SiteVerdict => ({ State: 'fails', Detail })
 export const unchecked = (Detail: string): SiteVerdict => ({ State: 'unchecked', Detail })
 
-/** With `expectsErrors`, the user has said that failures are intended. With `mayBeUnused`, a closed port is no failure. */
-export function judgeReply({ result, status }: PortReply, expectsErrors: boolean, mayBeUnused = false): SiteVerdict {
-  if (result === 'refused' && mayBeUnused) return unchecked('nothing listens on it')
+/** With `expectsErrors`, the user has said that failures are intended. */
+export function judgeReply({ result, status }: PortReply, expectsErrors: boolean): Verdict {
   const Status = status === undefined ? {} : { Status: status }
   if (result === 'accepted' || (result === 'answered' && !isServerError(status)))
     return { State: 'answers', ...Status, Detail: status !== undefined && status >= 400 ? `status ${status}` : '' }
@@ -15,7 +19,8 @@ export function judgeReply({ result, status }: PortReply, expectsErrors: boolean
     refused: 'the port is closed',
     silent: `timeout after ${answerWithinMs / 1000} s`,
   }[result]
-  return { ...(expectsErrors ? unchecked(`${cause}, as its label expects`) : fails(cause)), ...Status }
+  if (expectsErrors) return { ...unchecked(`${cause}, as its label expects`), ...Status }
+  return { ...fails(cause), ...Status, ...(result === 'refused' && { isClosed: true }) }
 }
 
 /** The program may be fine, but this host does not let visitors reach it. */

@@ -84,8 +84,11 @@ export const portReply = complete<PortReply>({
   status: maybe(count),
 })
 
-/** `https://shop.example.com`, or `port 8080/tcp`. */
-export const siteName = ({ Kind, Address }: Site): string => (Kind === 'port' ? `port ${Address}` : Address)
+/** `https://shop.example.com`, `port 8080/tcp`, or `sealed route shop.example.com`. */
+export function siteName({ Kind, Address, IsSealed }: Pick<Site, 'Kind' | 'Address' | 'IsSealed'>): string {
+  if (IsSealed) return `sealed ${Kind} ${Address}`
+  return Kind === 'port' ? `port ${Address}` : Address
+}
 
 const stateWords: Record<SiteState, string> = {
   answers: 'answers',

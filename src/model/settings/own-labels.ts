@@ -18,6 +18,7 @@ import { rebootLabel } from '../hosts/reboot.js'
 import type { Service } from '../service.js'
 import { awaitedLabel } from '../services/sleep.js'
 import { projectPathsLabel, replacedPathLabel } from '../stacks/project-paths.js'
+import { sealedPortsLabel, sealedRoutesLabel } from '../stacks/sealed-sites.js'
 import { buildInputsLabel } from '../stacks/stack-source.js'
 import { inheritedPathLabel } from '../stacks/takeover.js'
 
@@ -73,6 +74,8 @@ export const ownLabels: readonly DeclaredLabel[] = [
   own(projectPathsLabel, 'service', '0.5.0', "which of its mounts stand for the project's paths"),
   own(sharedNetworkLabel, 'service', '0.6.0', 'other services join its network'),
   own(volumesFromLabel, 'service', '0.6.0', 'the services in its `volumes_from`'),
+  own(sealedRoutesLabel, 'service', '0.6.0', 'the routes under which the tasks of a sealed copy are asked for pages'),
+  own(sealedPortsLabel, 'service', '0.6.0', 'the published ports at which the tasks of a sealed copy are asked'),
   own(dockerIdLabel, 'container', '0.4.0', 'its ID in Docker before a [migration](migration.md)'),
   own(
     holderLabel,

@@ -1,5 +1,7 @@
 import { conflict } from '#base/errors.js'
+import { own } from '#base/own.js'
 import { parseBool } from '#base/values.js'
+import { httpLabel } from '#model/http/http-route.js'
 import { scheduleLabel } from '#model/jobs/job-runs.js'
 import type { NetworkSpec } from '#model/network.js'
 import {
@@ -12,6 +14,7 @@ import {
 } from '#model/service.js'
 import { autoscaleLabel } from '#model/services/autoscale.js'
 import type { ResourceRequirements, Resources } from '#model/services/resources.js'
+import { noteSealedSites } from '#model/stacks/sealed-sites.js'
 import { shortName } from '#model/stacks/stack.js'
 import { hookRules, sealContainer } from './container.js'
 import { dropItems, each, fields, ifSet, keep, type SealContext } from './field-rules.js'
@@ -101,10 +104,20 @@ const sealFields = fields<ServiceSpec>({
 export function sealService(given: ServiceSpec, sealed: SealedStack): { spec: ServiceSpec; losses: string[] } {
   const losses = new Set<string>()
   const context = { ...sealed, lose: (what: string) => void losses.add(what) }
-  const spec = withSealedNetworks(withoutSchedule(awake(withoutOpenedRoutes(given, context)), context), context)
+  const spec = withSealedNetworks(
+    withoutSchedule(awake(withoutOpenedRoutes(withSealedSites(given, context), context)), context),
+    context,
+  )
   const labels = sealLabels(spec.labels, context, listLabelTemplates(spec))
   const opened = withOpenings(sealFields({ ...spec, labels }, context), context, sealed.egressNetwork)
   return { spec: opened, losses: [...losses] }
+}
+
+/** The routes that a fork has of its own are served, and are asked as any other. */
+function withSealedSites(spec: ServiceSpec, { openings }: SealContext): ServiceSpec {
+  const { [httpLabel]: routes, ...others } = spec.labels
+  const labels = routes === own(openings?.routes ?? {}, spec.name) ? others : spec.labels
+  return { ...spec, labels: { ...spec.labels, ...noteSealedSites({ ...spec, labels }) } }
 }
 
 function awake(spec: ServiceSpec): ServiceSpec {

@@ -54,7 +54,7 @@ function Lines({ lines }: { lines: readonly Line[] }): VNode {
 
 export function SitesCell({ Sites }: StackStatus): VNode {
   const nameOf = (site: Site): VNode | string =>
-    site.Kind === 'route' && !site.Address.includes('*') ? (
+    site.Kind === 'route' && !site.IsSealed && !site.Address.includes('*') ? (
       <a href={site.Address} target="_blank" rel="noreferrer">
         {site.Address}
       </a>

@@ -18,6 +18,23 @@ async function startDatabase(labels: Record<string, string>): Promise<TestManage
   return manager
 }
 
+describe('a service that waits for no port', () => {
+  it('remembers a port that was open, also when the task that had it is long gone', async () => {
+    await using manager = await startDatabase({})
+    const current = () => must(manager.running('db')[0], 'a task runs')
+    for (const [forceUpdate, ports] of [[80], [], [443]].entries()) {
+      await manager.store.update((tx) => {
+        const container = { containerId: 'c', pid: 1, exitCode: 0, listening: { ports, ipv4Only: [] } }
+        tx.update('task', { ...current(), status: { ...current().status, container } })
+        for (const { id } of tx.list('task')) if (id !== current().id) tx.remove('task', id)
+      })
+      await manager.updateSpec('db', (spec) => ({ ...spec, task: { ...spec.task, forceUpdate: forceUpdate + 1 } }))
+      await manager.pass(6_000, 1_000)
+    }
+    assert.deepEqual(current().listenedBefore?.ports, [80, 443])
+  })
+})
+
 describe('a service that is ready by its port', () => {
   it('tells a new task the ports of its predecessor, or after a rollback those of its own version', async () => {
     await using manager = await startDatabase({ 'skep.ready': 'port' })

@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { backupPolicyOf } from '#manager/stack-copies/rules/policy.js'
 import { applyChanges } from '#manager/changes/apply.js'
+import { listRoutes } from '#manager/http/status.js'
 import { sealOf, sealStack } from '#manager/stacks/rules/seal.js'
 import { sealedSettings } from '#manager/stacks/rules/seal/labels.js'
 import { unavailable } from '#base/errors.js'
@@ -43,7 +44,6 @@ describe('the seal of a stack', () => {
   })
 
   const ways: Record<string, ServiceParts> = {
-    routes: { labels: { 'skep.http': 'shop.example.com=80' } },
     'new images of its tag': { labels: { 'skep.follow': 'deploy' } },
     'labels for other programs': { container: { Labels: { 'traefik.enable': 'true' } } },
     'the log driver gelf': { task: { LogDriver: { Name: 'gelf' } } },
@@ -63,6 +63,32 @@ describe('the seal of a stack', () => {
       assert.deepEqual(spec, plain.spec)
       assert.equal(warnings, `service copy_web runs without ${what}, because copy is a sealed copy`)
     })
+
+  it('keeps routes and ports only as targets for its own tasks, through edits, until the file drops them', async () => {
+    const plain = await deploy()
+    const { spec, warnings } = await deploy({
+      labels: { 'skep.http': 'shop.example.com/api=80 strip-prefix hsts, old.example.com=80 redirect-to=example.com' },
+      service: {
+        EndpointSpec: {
+          Ports: [
+            { TargetPort: 80, PublishedPort: 8080 },
+            { TargetPort: 53, Protocol: 'udp' },
+          ],
+        },
+      },
+    })
+    const targets = { 'skep.sealed.http': 'shop.example.com/api=80 strip-prefix', 'skep.sealed.ports': '8080:80' }
+    assert.deepEqual([spec.labels, spec.task], [{ ...plain.spec.labels, ...targets }, plain.spec.task])
+    assert.deepEqual([spec.endpoint?.ports, listRoutes(manager.store.view())], [[], []])
+    assert.equal(warnings, 'service copy_web runs without routes, published ports, because copy is a sealed copy')
+
+    await apply({ services: [{ ...spec, labels: { ...spec.labels, 'skep.http': 'b.example.com=81' } }] })
+    assert.deepEqual(stored().spec.labels, {
+      ...spec.labels,
+      'skep.sealed.http': 'shop.example.com/api=80 strip-prefix, b.example.com=81',
+    })
+    assert.deepEqual((await deploy()).spec.labels, plain.spec.labels)
+  })
 
   it('puts a service without networks on an internal overlay network, without its ports', async () => {
     const { spec } = await deploy({

@@ -11,6 +11,7 @@ import type { Fields } from '#model/schema/message.js'
 import { configSpec, secretSpec } from '#model/secret.js'
 import { serviceSpec } from '#model/service.js'
 import { ownLabels } from '#model/settings/own-labels.js'
+import { sealedPortsLabel, sealedRoutesLabel } from '#model/stacks/sealed-sites.js'
 import { settings } from '#model/settings/settings.js'
 import { projectPathsLabel, replacedPathLabel } from '#model/stacks/project-paths.js'
 import { buildInputsLabel } from '#model/stacks/stack-source.js'
@@ -49,6 +50,9 @@ describe('the access of deployers', () => {
       replacedPathLabel,
       sharedNetworkLabel,
       volumesFromLabel,
+      // These two publish nothing.
+      sealedRoutesLabel,
+      sealedPortsLabel,
     ]
     const closed = ownLabels.filter(({ label }) => !open.includes(label))
     for (const { label } of [...closed, { label: 'skep.future' }, { label: 'SKEP_backup.to' }])
