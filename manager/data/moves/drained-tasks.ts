@@ -11,6 +11,8 @@ import { MovePlanner } from './plan.js'
 import { findHeldTask } from '../../orchestrator/drain-holds.js'
 import type { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
 import { isDraining, isWanted } from '../../orchestrator/slots.js'
+import { stackOf } from '../../stacks/rules/members.js'
+import { isDrillCopy } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 import { describeDirectory, directoryHomeOf } from '../rules/directory-homes.js'
 import { staysForMove } from '../rules/moving-volumes.js'
@@ -37,6 +39,7 @@ export function foreseeDrain(tx: ReadTx, node: Node): { tasks: PlannedTasksJson[
   const fateOf = (task: Task, service: Service): Fate | undefined => {
     const { kind } = service.spec.mode
     if (kind === 'global' || kind === 'globalJob') return { Outcome: 'stop', Reason: 'the service is global' }
+    if (isDrillCopy(tx, stackOf(service))) return { Outcome: 'stop', Reason: 'it only tests a backup' }
     const move = movesBySlot.get(`${service.id}.${task.slot}`)
     const hold = explainStay(tx, task)
     if (hold) return { Outcome: 'stay', Reason: hold.join('. ') }

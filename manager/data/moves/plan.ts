@@ -14,13 +14,17 @@ import { allSlotsOf, findPathProblem, groupsOn, groupWith, involves, type Volume
 import { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
+import { isDrillCopy } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 import { suggestCopies } from '../rules/promotion-hint.js'
 import { findDirectoryObstacle } from '../rules/directory-homes.js'
 import { tasksUsingVolumes } from '../rules/moving-tasks.js'
 import { VolumeHomes } from '../rules/volume-homes.js'
 
-/** What draining the node would move where. Leaves out volumes that are leaving it already. Changes nothing. */
+/**
+ * What draining the node would move where. Leaves out volumes that are leaving it already, and those that
+ * test a backup, because the drain ends that test. Changes nothing.
+ */
 export function planDrain(tx: ReadTx, nodeId: string): PlannedMove[] {
   const node = tx.get('node', nodeId)
   if (!node) return []
@@ -29,6 +33,7 @@ export function planDrain(tx: ReadTx, nodeId: string): PlannedMove[] {
     tx.movesOfVolume(name).some((move) => move.sourceId === nodeId && isBeforeSwitch(move))
   return planner.groups
     .filter(({ volumes }) => !volumes.some(isLeaving))
+    .filter(({ slots }) => !slots.some(({ service }) => isDrillCopy(tx, service.spec.labels[stackLabel])))
     .map((group) => planner.chooseDrainTarget(group))
 }
 

@@ -59,7 +59,8 @@ async function checkData(
       const holders = parts.filter(({ names }) => names.includes(volume)).map(({ nodeId }) => nodeId)
       if (!holders.includes(task.nodeId)) {
         if (tasks.some(({ nodeId }) => holders.includes(nodeId))) continue
-        return failed(`${name} has started on a node that lacks the restored data of ${target}.`)
+        // Somebody has moved the task or its volume, which says nothing about the backup.
+        return { outcome: 'interrupted', message: `${name} has left the node with the restored data of ${target}.` }
       }
       const [report] = await ask(deps, task.nodeId, questions.volumeContents, [{ name: volume, createdMs: 0 }], signal)
       const fault = compareSizes(sizes, report?.data?.bytes ?? 0, target)

@@ -1,7 +1,7 @@
 import { isUnschedulable } from '#model/monitoring/failure.js'
 import { failureOfStatus, failureOfTask } from '#model/monitoring/failure-of.js'
 import { describeFailure } from '#model/monitoring/failure-text.js'
-import { diskObstacleOf, nodeName, NodeState, type Node } from '#model/node.js'
+import { Availability, diskObstacleOf, nodeName, NodeState, type Node } from '#model/node.js'
 import { shortName } from '#model/stacks/stack.js'
 import { isPlaced, isWanted, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
@@ -25,6 +25,8 @@ export function findObstacle(tx: ReadTx, copy: string, watch: Watch): Ending | u
     if (!node || node.status.state === NodeState.down)
       return { outcome: 'interrupted', message: `${node ? nodeName(node) : 'A node'} went down during the test.` }
     const [host, own] = [nodeName(node), tasks.filter((task) => task.nodeId === nodeId)]
+    if (node.spec.availability === Availability.drain)
+      return { outcome: 'interrupted', message: `${host} was drained during the test.` }
     if (diskObstacleOf(node) !== undefined) return noRoom(`The disk of ${host} has no room for the copy.`)
     if (own.some(wasKilledForOthers)) return noRoom(`${host} has too little memory for the copy.`)
     if (keepsTaskOut(tx, copy, node, own))

@@ -1,7 +1,9 @@
 import { strict as assert } from 'node:assert'
 import { unavailable } from '#base/errors.js'
 import { setScheduleHold } from '#manager/activities/rules/schedule-hold.js'
-import { NodeState } from '#model/node.js'
+import { groupsOn } from '#manager/data/moves/groups.js'
+import { planDrain } from '#manager/data/moves/plan.js'
+import { Availability, NodeState } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import { secret, taskSpec } from '../../../support/cluster/objects.js'
@@ -128,6 +130,19 @@ describe('the test of a backup', () => {
     assert.equal(swarm.volumes.size, 1)
     await swarm.changeLeader()
     await setState(NodeState.ready)
+    await swarm.assertClean()
+  })
+
+  it('ends as not tested when its node is drained, and has no volume moved', async () => {
+    await using swarm = await DrilledSwarm.start()
+    await swarm.reach('starting')
+    await swarm.manager.pass(3_000, 1_000)
+    assert.equal(groupsOn(swarm.manager.store.view(), 'n1').length, 1)
+    assert.deepEqual(planDrain(swarm.manager.store.view(), 'n1'), [])
+    await swarm.manager.setNode('n1', (node) => ({ ...node, spec: { ...node.spec, availability: Availability.drain } }))
+    const { outcome, message } = await swarm.finish()
+    assert.deepEqual([outcome, swarm.row.last], ['interrupted', undefined])
+    assert.match(message, /was drained during the test/)
     await swarm.assertClean()
   })
 
