@@ -5,6 +5,7 @@ import { withoutOutput, type Failure } from '#model/monitoring/failure.js'
 import { revisionMessage } from '#model/monitoring/failure-message.js'
 import { siteName, type Site } from '#model/monitoring/site.js'
 import { NodeState } from '#model/node.js'
+import type { Service } from '#model/service.js'
 import { verdictLengthMax } from '#model/services/rollout-record.js'
 import { waitingMaxMs } from '#model/services/start-limits.js'
 import {
@@ -16,6 +17,7 @@ import {
   type StackVerdict,
 } from '#model/stacks/proof.js'
 import { shortName } from '#model/stacks/stack.js'
+import type { Revision } from '#model/stacks/stack-history.js'
 import type { FaultsBefore } from '#model/stacks/stack-record.js'
 import { originOfDownService, originOfFailingSite } from './fault-origin.js'
 import { judgeUnchangedServices, type ServicesVerdict } from './outcome.js'
@@ -149,6 +151,11 @@ export function describeWait(stack: string, site: Site): string {
   return `${shortName(stack, site.Service)}: waits up to ${sitesMaxMs / 1000} s for ${siteName(site)} to answer${why}`
 }
 
+/** The proof of a revision that has completed. A leader of 0.5.0 has judged only the tasks. */
+export function proofOfCompleted({ outcome, proof }: Pick<Revision, 'outcome' | 'proof'>): Proof | undefined {
+  return outcome === 'completed' ? (proof ?? (unasked as Proof)) : undefined
+}
+
 /**
  * For callers that cannot ask the sites, such as the transaction of the next revision. It has completed only with the proof
  * that the judge has `stored` already. A stack that is older than its history was `found`, and is known only by its tasks.
@@ -166,6 +173,13 @@ export function judgeWithoutAsking(
   return { outcome: 'running', message: open?.message ?? message, isUp, ...(findings && { findings }) }
 }
 
+interface JudgeOptions {
+  isPatient: boolean
+  signal: AbortSignal
+  /** Chooses the services that have to work, and their order as causes of a failure. The sites of the others count as not checked. */
+  select?: (services: Service[]) => Service[]
+}
+
 /**
  * Judges a stack, or a service outside of stacks, as it is now. It writes nothing, and always ends. With `isPatient`, tasks
  * and sites get the time that they have in a deployment. Throws `notFound` if there is no service.
@@ -173,20 +187,28 @@ export function judgeWithoutAsking(
 export async function judgeStack(
   deps: JudgeDeps,
   judged: Judged,
-  { isPatient, signal }: { isPatient: boolean; signal: AbortSignal },
+  { isPatient, signal, select = (all) => all }: JudgeOptions,
 ): Promise<StackVerdict> {
   const { store, clock } = deps
   const stack = typeof judged === 'string' ? judged : ''
   const beganMs = clock.monotonicMs()
   // Tasks that have run for long need no new trial. A node that has not reported to this leader is not ready.
   const memory = new LeaderWatch(beganMs, () => -Infinity)
-  const sites = new SiteWatch(deps, judged)
+  const listServices = (tx: ReadTx): Service[] =>
+    typeof judged === 'string' ? membersOf(tx, judged, 'service') : [tx.get('service', judged.serviceId) ?? []].flat()
+  const excuse = (site: Site): Site => {
+    const all = listServices(store.view())
+    const isOwn = ({ id }: Service): boolean => id === site.ServiceID
+    return all.some(isOwn) && !select(all).some(isOwn)
+      ? { ...site, State: 'unchecked', Detail: 'it is left out' }
+      : site
+  }
+  const { askSites: askAll } = deps
+  const askSites: typeof askAll = askAll && (async (...asked) => (await askAll(...asked)).map(excuse))
+  const sites = new SiteWatch({ ...deps, askSites }, judged)
   for (;;) {
     const view = store.view()
-    const services =
-      typeof judged === 'string'
-        ? membersOf(view, judged, 'service')
-        : [view.get('service', judged.serviceId) ?? []].flat()
+    const services = select(listServices(view))
     if (services.length === 0)
       throw notFound(
         typeof judged === 'string' ? `stack ${stack} has no services` : `service ${judged.serviceId} not found`,

@@ -85,6 +85,8 @@ import { DaemonUsers } from './users/daemon-users.js'
 import { hostAcmeNetwork } from '#manager/http/acme/acme-network.js'
 import { HostAlertSender } from '#manager/monitoring/alerts/senders/host-sender.js'
 import { EventReader } from '#manager/history/event-reader.js'
+import { RecoveryVerdicts } from '#manager/stack-copies/recovery/verdicts.js'
+import type { AskSites } from '#model/stacks/proof.js'
 import { findOwnSocket } from '#model/hosts/engine-socket.js'
 import { questions } from '#model/questions/questions.js'
 import { ImageCleanup } from '#node/cleanup/image-cleanup.js'
@@ -218,6 +220,7 @@ export async function startDaemon(
       ids,
       log,
     })
+    const askSites: AskSites = (judged, signal) => sites.checkForVerdict(judged, signal)
     const swarm: SwarmNode = new SwarmNode({
       dataRoot: config['data-root'],
       engineId: id,
@@ -231,7 +234,7 @@ export async function startDaemon(
       ...(rootless && parts.outside && { outside: { interfaces: rootless.interfaces, network: parts.outside } }),
       hostPorts: hostPorts(),
       acmeNetwork: hostAcmeNetwork(proxySettings(config, process.env)),
-      askSites: (judged, signal) => sites.checkForVerdict(judged, signal),
+      askSites,
       git,
       openCatalog,
       alertSender: scope.use(new HostAlertSender(proxySettings(config, process.env))),
@@ -494,7 +497,17 @@ export async function startDaemon(
       plugins: pluginsBackend(parts.managedPlugins),
       swarm: swarmApi,
       backupRuns: backupRunsBackend(swarm, clock, openCatalog),
-      swarmBackups: { ...swarmBackups, ...recoveryBackend({ node: swarm, openCatalog, clock }) },
+      swarmBackups: {
+        ...swarmBackups,
+        ...recoveryBackend({
+          node: swarm,
+          openCatalog,
+          clock,
+          log,
+          askSites,
+          verdicts: scope.use(new RecoveryVerdicts()),
+        }),
+      },
       users,
       serviceImages: new ImagePinner(imageSearch),
       system: systemBackend({

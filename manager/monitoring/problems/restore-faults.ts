@@ -58,7 +58,10 @@ export function backupTestFaults(tx: ReadTx): Fault[] {
         subject,
         level: 'warning',
         message: `The backup of stack ${stack} could not be tested. ${asSentence(postponed.message)}`,
-        ...(postponed.outcome !== 'no-room' && { remedy: 'Wait for the next test.' }),
+        ...(postponed.outcome === 'interrupted' && { remedy: 'Wait for the next test.' }),
+        ...(postponed.outcome === 'nothing-tested' && {
+          remedy: 'Let a service run in the test, or turn the tests off with x-backup in the Compose file.',
+        }),
       })
     return faults
   })

@@ -11,7 +11,7 @@ import { shortName } from '#model/stacks/stack.js'
 import type { ReadTx } from '../../store/store.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { listJudgedServices, listRunningTasks } from './copy.js'
-import { failed, type Ending } from './ending.js'
+import { failed, type Setback } from './ending.js'
 
 const checkMaxMinutes = 30
 /** A program that uses its restored data does not change their size by this factor while it starts. */
@@ -25,7 +25,7 @@ export async function checkCopy(
   tx: ReadTx,
   run: DrillRun,
   signal: AbortSignal,
-): Promise<Ending | undefined> {
+): Promise<Setback | undefined> {
   // The data come first, because a user's check may change them.
   for (const check of [checkData, runUserCheck])
     for (const service of listJudgedServices(tx, run.copy)) {
@@ -33,6 +33,13 @@ export async function checkCopy(
       if (failure) return failure
     }
   return undefined
+}
+
+/** The services that have an `x-backup-check`, by their names in the file. */
+export function listCheckedNames(tx: ReadTx, copy: string): string[] {
+  return listJudgedServices(tx, copy).flatMap(({ spec }) =>
+    valueOf(backupSettings.check, spec.labels) === undefined ? [] : shortName(copy, spec.name),
+  )
 }
 
 interface Context {
@@ -47,7 +54,7 @@ async function checkData(
   { deps, tx, run, signal }: Context,
   service: Service,
   name: string,
-): Promise<Ending | undefined> {
+): Promise<Setback | undefined> {
   const parts = tx.get('stackRestore', run.copy)?.parts ?? []
   const tasks = listRunningTasks(tx, service)
   for (const task of tasks)
@@ -83,7 +90,7 @@ async function runUserCheck(
   { deps, tx, signal }: Context,
   service: Service,
   name: string,
-): Promise<Ending | undefined> {
+): Promise<Setback | undefined> {
   const command = valueOf(backupSettings.check, service.spec.labels)
   if (command === undefined) return undefined
   const [task] = listRunningTasks(tx, service).sort(

@@ -14,11 +14,11 @@ import { requestDrill } from '../rules/drills.js'
 import { findBackupPlace } from '../rules/place.js'
 import { groupSavedServices } from '../rules/policy.js'
 import { findDueTimeMs } from './due-time.js'
-import { failed, type Ending } from './ending.js'
+import { failed, type Setback } from './ending.js'
+import { isStarting } from './examine.js'
 import { finishDrill, isBusyWithCopy, type Leftover } from './removal.js'
 import { findObstacle } from './room.js'
-import { beginRestore, clearNode, endDrill, runChecks, updateRun, type Drill, type DrillDeps } from './steps.js'
-import { judgeCopy } from './verdict.js'
+import { beginRestore, clearNode, endDrill, examine, updateRun, type Drill, type DrillDeps } from './steps.js'
 
 const attemptsMax = 3
 const retryMs = 5_000
@@ -42,7 +42,7 @@ class Drills implements LoopHandler {
     private readonly loop: Loop,
   ) {
     this.steps = loop.jobs<Drill>({
-      run: (drill, signal) => (drill.run.phase === 'waiting' ? beginRestore : runChecks)(deps, drill, signal),
+      run: (drill, signal) => (drill.run.phase === 'waiting' ? beginRestore : examine)(deps, drill, signal),
       onFailure: async (drill, thrown) => {
         if (this.steps.failuresOf(keyOf(drill)) < attemptsMax) return
         // The checks reject if a node does not answer, which says nothing about the backup.
@@ -141,18 +141,16 @@ class Drills implements LoopHandler {
       await store.update((tx) => updateRun(tx, drill, { phase: 'starting' }))
       return
     }
-    // A new leader sees the copy stay up for itself before it repeats the checks.
-    const verdict = judgeCopy(view, copy, watch)
-    if (verdict !== 'steady') return verdict && endDrill(this.deps, drill, verdict)
-    if (phase === 'checking') this.steps.start(keyOf(drill), drill)
-    else await store.update((tx) => updateRun(tx, drill, { phase: 'checking' }))
+    // A new leader asks the judge again before it repeats the checks.
+    if (!isStarting(view, copy, watch)) this.steps.start(keyOf(drill), drill)
   }
 }
 
-const keyOf = ({ run }: Drill): string => `${run.copy} ${run.phase}`
+/** One job examines the copy through two phases. */
+const keyOf = ({ run }: Drill): string => `${run.copy} ${run.phase === 'checking' ? 'starting' : run.phase}`
 
-/** The drill judges the services itself, because some of them need not work. Undefined while the data are on their way. */
-function judgeRestore(tx: ReadTx, copy: string, watch: Watch): 'deployed' | Ending | undefined {
+/** The restore's own verdict does not count, because some services need not work. Undefined while the data are on their way. */
+function judgeRestore(tx: ReadTx, copy: string, watch: Watch): 'deployed' | Setback | undefined {
   const restore = tx.get('stackRestore', copy)
   if (!restore || restore.phase === 'cancelled')
     return { outcome: 'interrupted', message: 'Its restore was cancelled.' }

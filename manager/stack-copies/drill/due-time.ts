@@ -19,6 +19,7 @@ export function findDueTimeMs(tx: ReadTx, stack: string, services: Service[], no
   // A clock that was far ahead must not suspend the drills until that date.
   if (sinceMs > nowMs + 24 * hourMs) return nowMs
   const scheduledMs = parseSchedule(test).nextAfter(sinceMs)
-  if (latest?.outcome === 'passed' || test !== defaultTestSchedule) return scheduledMs
+  const isSettled = latest?.outcome === 'passed' || latest?.outcome === 'nothing-tested'
+  if (isSettled || test !== defaultTestSchedule) return scheduledMs
   return Math.min(scheduledMs, parseSchedule(defaultBackupSchedule).nextAfter(sinceMs) + 2 * hourMs)
 }

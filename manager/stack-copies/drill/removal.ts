@@ -29,12 +29,17 @@ export function beginRemoval(tx: WriteTx, stack: string, copy: string, ending: E
     copy,
     backupId,
     backupTimeMs,
-    notes,
     outcome: ending.outcome,
     timeMs: nowMs,
     durationMs: Math.max(0, nowMs - startedAtMs),
-    message: ending.message.slice(0, textLengthMax),
-    output: (ending.output ?? '').slice(-textLengthMax),
+    ...(ending.outcome === 'passed'
+      ? { notes: [...notes, ...ending.notes], message: '', output: '', proof: ending.proof, checked: ending.checked }
+      : {
+          notes,
+          message: ending.message.slice(0, textLengthMax),
+          output: (ending.output ?? '').slice(-textLengthMax),
+          checked: [],
+        }),
   }
   const nodeIds = new Set([...listUsedNodeIds(tx, copy), ...listLocations(tx, copy).map(({ nodeId }) => nodeId)])
   const leftovers = [...drill.leftovers, ...[...nodeIds].map((nodeId) => ({ copy, nodeId }))]
@@ -64,9 +69,11 @@ export function finishDrill(tx: WriteTx, stack: string): void {
   const old = tx.get('backupDrill', stack)
   const result = old?.run?.result
   if (!old || !result) return
-  const { run: _, postponed: _earlier, ...drill } = old
+  const { run: _, postponed: _earlier, last, ...drill } = old
+  // No later test would ever replace the verdict on a stack that has nothing to test.
+  const kept = last && result.outcome !== 'nothing-tested' && { last }
   const isVerdict = result.outcome === 'passed' || result.outcome === 'failed'
-  tx.update('backupDrill', isVerdict ? { ...drill, last: result } : { ...drill, postponed: result })
+  tx.update('backupDrill', isVerdict ? { ...drill, last: result } : { ...drill, ...kept, postponed: result })
   forgetCopy(tx, result.copy, drill.leftovers)
 }
 

@@ -10,15 +10,15 @@ import { ownerOf } from '../../stacks/rules/owner.js'
 import type { Watch } from '../../stacks/watch.js'
 import type { ReadTx } from '../../store/store.js'
 import { listAllTasks, listJudgedServices, listUsedNodeIds } from './copy.js'
-import type { Ending } from './ending.js'
+import type { Setback } from './ending.js'
 
 /** A node that reports to a new leader, or a task that is being replaced, takes room only for a moment. */
 const unplacedMaxMs = 30_000
 
-const noRoom = (message: string): Ending => ({ outcome: 'no-room', message })
+const noRoom = (message: string): Setback => ({ outcome: 'no-room', message })
 
 /** Why the drill has to give way, or cannot go on. None of these reasons says anything about the backup. */
-export function findObstacle(tx: ReadTx, copy: string, watch: Watch): Ending | undefined {
+export function findObstacle(tx: ReadTx, copy: string, watch: Watch): Setback | undefined {
   const tasks = listAllTasks(tx, copy)
   for (const nodeId of listUsedNodeIds(tx, copy)) {
     const node = tx.get('node', nodeId)

@@ -3,21 +3,20 @@ import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import { drillActor, type DrillRun } from '#model/backups/backup-drill.js'
 import { ask, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { shortName } from '#model/stacks/stack.js'
+import type { JudgeDeps } from '../../stacks/judge.js'
 import { changeBytesMax } from '../../stacks/record.js'
 import type { WriteTx } from '../../store/store.js'
 import type { LoopDeps } from '../../store/store-loop.js'
 import { findBackupPlace } from '../rules/place.js'
 import { startRestore } from '../rules/restores.js'
-import { checkCopy } from './checks.js'
-import { listJudgedServices, listRunningTasks } from './copy.js'
-import { failed, type Ending } from './ending.js'
+import type { Ending, Setback } from './ending.js'
+import { examineCopy } from './examine.js'
 import { beginRemoval, recordCleared, type Leftover } from './removal.js'
 import { findMissingData, surveyBackup } from './survey.js'
 
 /* The steps of a drill that wait for the repository or a node. Each may be repeated. */
 
-export interface DrillDeps extends LoopDeps, AskDeps {
+export interface DrillDeps extends LoopDeps, AskDeps, Pick<JudgeDeps, 'askSites'> {
   openCatalog: OpenCatalog
 }
 
@@ -51,33 +50,21 @@ export async function beginRestore(deps: DrillDeps, drill: Drill, signal: AbortS
   })
 }
 
-export async function runChecks(deps: DrillDeps, drill: Drill, signal: AbortSignal): Promise<void> {
-  const { copy } = drill.run
-  const before = deps.store.view()
-  const services = listJudgedServices(before, copy)
-  const tasks = services.flatMap((service) => listRunningTasks(before, service))
-  const failure = await checkCopy(deps, before, drill.run, signal)
-  signal.throwIfAborted()
-  const running = new Set(
-    services.flatMap((service) => listRunningTasks(deps.store.view(), service)).map(({ id }) => id),
-  )
-  const ended = tasks.find(({ id }) => !running.has(id))
-  const crash = ended && {
-    ...failed(`${shortName(copy, ended.serviceAnnotations.name)} stopped during the checks.`),
-    taskId: ended.id,
-  }
-  await endDrill(deps, drill, failure ?? crash ?? { outcome: 'passed', message: '' })
+export async function examine(deps: DrillDeps, drill: Drill, signal: AbortSignal): Promise<void> {
+  const onUp = (): Promise<boolean> => deps.store.update((tx) => updateRun(tx, drill, { phase: 'checking' }))
+  await endDrill(deps, drill, await examineCopy(deps, drill, onUp, signal))
 }
 
 export async function endDrill(deps: DrillDeps, { stack, run }: Drill, ending: Ending): Promise<void> {
-  const task = deps.store.view().get('task', ending.taskId ?? '')
+  const whole = ending.outcome === 'passed' ? ending : await withLog(deps, ending)
+  await deps.store.update((tx) => beginRemoval(tx, stack, run.copy, whole, deps.clock.nowMs()), changeBytesMax)
+}
+
+async function withLog(deps: DrillDeps, setback: Setback): Promise<Setback> {
+  const task = deps.store.view().get('task', setback.taskId ?? '')
   const containerId = task?.status.container?.containerId
   const log = task && containerId ? await ask(deps, task.nodeId, questions.lastOutput, containerId).catch(() => '') : ''
-  const output = [log, ending.output].filter(Boolean).join('\n')
-  await deps.store.update(
-    (tx) => beginRemoval(tx, stack, run.copy, { ...ending, output }, deps.clock.nowMs()),
-    changeBytesMax,
-  )
+  return { ...setback, output: [log, setback.output].filter(Boolean).join('\n') }
 }
 
 /** The node keeps a volume that a user has given to another service meanwhile. */

@@ -8,7 +8,7 @@ import { shortName } from '#model/stacks/stack.js'
 import { renameStack } from '../rules/copy/rename-stack.js'
 import { sealObjects } from '../rules/copy/seal-objects.js'
 import { chooseNewestMembers } from '../rules/newest-members.js'
-import { failed, type Ending } from './ending.js'
+import { failed, type Setback } from './ending.js'
 
 const notesMax = 50
 /** The size of a source includes its directories, such as a mount point. */
@@ -40,7 +40,7 @@ export function surveyBackup(description: StackDescription, copy: string): Pick<
 }
 
 /** A service would start well without its data, and so prove nothing. */
-export function findMissingData({ stack, objects, data, leftOut }: StackDescription): Ending | undefined {
+export function findMissingData({ stack, objects, data, leftOut }: StackDescription): Setback | undefined {
   const missing = leftOut.find(({ service, target, reason }) => {
     if (reason === 'too-large' || reason === 'not-permitted') return true
     const spec = objects.services.find(({ name }) => name === service)

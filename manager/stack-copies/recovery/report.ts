@@ -1,13 +1,21 @@
 import { notFound } from '#base/errors.js'
+import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
-import type { RecoveredStack, RecoveryReport, StackRecoveryReport } from '#model/backups/swarm-recovery.js'
+import {
+  failIfAddressLost,
+  type RecoveredStack,
+  type RecoveryReport,
+  type StackRecoveryReport,
+} from '#model/backups/swarm-recovery.js'
 import { buildFor } from '#model/images/pinned-image.js'
 import { failureOfStatus } from '#model/monitoring/failure-of.js'
-import { describeFailure, describeRemedy } from '#model/monitoring/failure-text.js'
+import { describeFailure, describeRemedy, describeRevisionFailure } from '#model/monitoring/failure-text.js'
 import { isUnschedulable, withoutOutput } from '#model/monitoring/failure.js'
+import { siteName, type Site } from '#model/monitoring/site.js'
 import { NodeState, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { matches, parseConstraints } from '#model/services/constraint.js'
+import { encodeProof, proofFields, type Judged, type Proof, type StackVerdict } from '#model/stacks/proof.js'
 import { isFailure, TaskState } from '#model/task-state.js'
 import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
 import { listLostGroups } from '../../volume-copies/restore/lost-volumes.js'
@@ -16,8 +24,10 @@ import { sealOf } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 import { adviseRestore, findRecovery, isRecoveryPaused, listServicesOf } from '../rules/recovery.js'
 
-/** A service that keeps crashing runs for a moment after each restart. */
-const provenAfterMs = 20_000
+/** The judge's newest verdict. Undefined while it has none. */
+export type ReadVerdict = (judged: Judged, services: readonly Service[], isPatient: boolean) => StackVerdict | undefined
+
+type StackState = Pick<StackRecoveryReport, 'State' | 'Waits' | 'Proof' | 'Sites'>
 
 interface Wait {
   text: string
@@ -27,19 +37,18 @@ interface Wait {
 }
 
 /** Sealed copies are left out, because they have no backups and serve nobody. */
-export function reportRecovery(tx: ReadTx, nowMs: number): RecoveryReport {
+export function reportRecovery(tx: ReadTx, readVerdict: ReadVerdict): RecoveryReport {
   const recovery = findRecovery(tx)
   if (!recovery) throw notFound('this swarm was not restored with a recovery file')
   return {
     IsPaused: isRecoveryPaused(tx, recovery),
     AreSchedulesHeld: holdsSchedules(tx),
-    LostAddresses: listMissingAddresses(
-      tx.list('service').flatMap(({ spec }) => spec.endpoint?.ports ?? []),
-      listLiveNodes(tx),
-    ),
+    LostAddresses: listLostAddresses(tx),
     Stacks: recovery.stacks
       .filter(({ name }) => !sealOf(tx, name))
-      .filter(({ name, backupId }) => backupId !== '' || listServicesOf(tx, name).length > 0)
+      .filter(
+        ({ name, backupId, phase }) => (backupId !== '' && phase !== 'back') || listServicesOf(tx, name).length > 0,
+      )
       .map((stack) => {
         const parts = tx.get('stackRestore', stack.name)?.parts ?? []
         return {
@@ -51,7 +60,7 @@ export function reportRecovery(tx: ReadTx, nowMs: number): RecoveryReport {
           ),
           TotalBytes: parts.reduce((sum, { bytes }) => sum + bytes, 0),
           Notes: stack.notes,
-          ...judgeStack(tx, stack, nowMs),
+          ...reportState(tx, stack, readVerdict),
         }
       }),
   }
@@ -59,7 +68,12 @@ export function reportRecovery(tx: ReadTx, nowMs: number): RecoveryReport {
 
 const listLiveNodes = (tx: ReadTx): Node[] => tx.list('node').filter(({ status }) => status.state !== NodeState.down)
 
-function judgeStack(tx: ReadTx, stack: RecoveredStack, nowMs: number): Pick<StackRecoveryReport, 'State' | 'Waits'> {
+function listLostAddresses(tx: ReadTx): string[] {
+  const ports = tx.list('service').flatMap(({ spec }) => spec.endpoint?.ports ?? [])
+  return listMissingAddresses(ports, listLiveNodes(tx))
+}
+
+function reportState(tx: ReadTx, stack: RecoveredStack, readVerdict: ReadVerdict): StackState {
   const { name, phase, error, keptSources } = stack
   const restore = tx.get('stackRestore', name)
   const unmet = describeUnmetNeeds(tx, name)
@@ -80,9 +94,8 @@ function judgeStack(tx: ReadTx, stack: RecoveredStack, nowMs: number): Pick<Stac
     }
   }
   const waits = listServicesOf(tx, name).flatMap((service) => findWait(tx, service) ?? [])
-  const isUnproven =
-    restore?.phase === 'starting' || listServicesOf(tx, name).some((one) => hasJustCrashed(tx, one, nowMs))
-  if (waits.length === 0) return { State: isUnproven ? 'starting' : 'running', Waits: [] }
+  if (waits.length === 0)
+    return restore?.phase === 'starting' ? { State: 'starting', Waits: [] } : reportVerdicts(tx, stack, readVerdict)
   const isStuck = waits.some(({ needsPerson }) => needsPerson) && !waits.some(({ isStarting }) => isStarting)
   return {
     State: isStuck || restore?.phase === 'failed' ? 'blocked' : 'starting',
@@ -90,12 +103,35 @@ function judgeStack(tx: ReadTx, stack: RecoveredStack, nowMs: number): Pick<Stac
   }
 }
 
-function hasJustCrashed(tx: ReadTx, { id }: Service, nowMs: number): boolean {
-  const statuses = tx.tasksByService(id).map(({ status }) => status)
-  return (
-    statuses.some(({ state }) => state === TaskState.failed) &&
-    statuses.some(({ state, appliedAtMs = 0 }) => state === TaskState.running && nowMs - appliedAtMs < provenAfterMs)
-  )
+/** Services outside of stacks have a verdict each. */
+function reportVerdicts(tx: ReadTx, stack: RecoveredStack, readVerdict: ReadVerdict): StackState {
+  const { name, backupId } = stack
+  const services = listServicesOf(tx, name)
+  // The judge has waited already for a restore that has failed.
+  const isPatient = tx.get('stackRestore', name)?.phase !== 'failed'
+  const read =
+    name === ''
+      ? services.map((one) => readVerdict({ serviceId: one.id }, [one], isPatient))
+      : [readVerdict(name, services, isPatient)]
+  const verdicts = read.filter((verdict) => verdict !== undefined)
+  if (verdicts.length < read.length) return { State: 'starting', Waits: [] }
+  const lost = listLostAddresses(tx)
+  const Sites = verdicts.flatMap((one) => proofFields(one).Sites ?? []).map((site) => failIfAddressLost(site, lost))
+  const proofs = verdicts.flatMap((one) => (one.outcome === 'completed' ? one.proof : []))
+  // A stack without the defaults has its proof although a proxy or a certificate keeps its visitors away.
+  const unreached = Sites.filter(({ State }) => State === 'fails')
+  if (proofs.length === verdicts.length && unreached.length === 0) return reportRunning(proofs, Sites)
+  const [failure] = verdicts.flatMap((one) => (one.outcome === 'failed' ? one.failure : []))
+  const cause = failure
+    ? describeRevisionFailure(withoutOutput(failure))
+    : `visitors cannot reach ${listSome(unreached.map(siteName))}.`
+  const text = backupId === '' ? `It has started, but ${cause}` : `Its data is back, but ${cause}`
+  return { State: 'blocked', Waits: [text], Sites }
+}
+
+/** No other function says that a stack runs. */
+function reportRunning([proof, ...others]: readonly Proof[], Sites: Site[]): StackState {
+  return { State: 'running', Waits: [], Sites, ...(proof && others.length === 0 && { Proof: encodeProof(proof) }) }
 }
 
 /** What a new host lacks. The errors of tasks name neither the label of a constraint nor the platform of an image. */

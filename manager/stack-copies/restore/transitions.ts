@@ -13,11 +13,12 @@ import { NodeState } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, isWanted, type Task } from '#model/task.js'
+import { proofOfCompleted } from '../../stacks/judge.js'
 import { membersOf } from '../../stacks/rules/members.js'
 import type { ReadTx } from '../../store/store.js'
 import { findReplicaSet, hasPrimary } from '../rules/newest-members.js'
 import { waitForRestore } from '../rules/restore-gates.js'
-import { withOutcome } from '../rules/restores.js'
+import { asDone, withOutcome } from '../rules/restores.js'
 import { findRestoreWait } from './obstacles.js'
 
 /** Some software needs the late members before any member works, so they do not wait for ever. */
@@ -47,7 +48,8 @@ export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number)
   if (phase !== 'starting') return restore
   const revision = tx.get('stack', stack)?.revisions.find(({ number }) => number === restore.revision)
   if (revision?.outcome === 'running') return restore
-  if (revision?.outcome === 'completed') return withOutcome(restore, 'done', undefined, nowMs)
+  const proof = revision && proofOfCompleted(revision)
+  if (proof) return asDone(restore, proof, nowMs)
   return fail((revision && failureOfRevision(revision)) ?? { kind: 'stack-changed' })
 }
 

@@ -9,6 +9,7 @@ import {
   type StackRestore,
 } from '#model/backups/stack-restore.js'
 import type { Failure } from '#model/monitoring/failure.js'
+import type { Proof } from '#model/stacks/proof.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
 export function findRunningRestore(tx: ReadTx, stack: string | undefined): StackRestore | undefined {
@@ -58,15 +59,25 @@ export function cancelRestore(tx: WriteTx, stack: string, nowMs: number): boolea
   return true
 }
 
-/** The record of a restore that has ended. It no longer has the credentials of another swarm's repository, or a fork's variables. */
+/** The record of a restore that has ended without success. */
 export function withOutcome(
   restore: StackRestore,
-  phase: RestoreOutcome,
+  phase: Exclude<RestoreOutcome, 'done'>,
   failure: Failure | undefined,
   nowMs: number,
 ): StackRestore {
+  return withFailure(asEnded(restore, phase, nowMs), failure)
+}
+
+/** Only the judge's proof ends a restore well. */
+export function asDone(restore: StackRestore, proof: Proof, nowMs: number): StackRestore {
+  return withFailure({ ...asEnded(restore, 'done', nowMs), proof }, undefined)
+}
+
+/** The record no longer has the credentials of another swarm's repository, or a fork's variables. */
+function asEnded(restore: StackRestore, phase: RestoreOutcome, nowMs: number): StackRestore {
   const { place: _, fork: _variables, ...rest } = restore
   const nodeIds = [...new Set(restore.parts.map(({ nodeId }) => nodeId))]
   const leftovers = [...restore.leftovers, ...nodeIds.map((nodeId) => ({ nodeId, restoreId: restore.restoreId }))]
-  return withFailure({ ...rest, phase, changedAtMs: nowMs, leftovers }, failure)
+  return { ...rest, phase, changedAtMs: nowMs, leftovers }
 }

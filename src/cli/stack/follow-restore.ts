@@ -98,3 +98,8 @@ export function describeRestoredData({ Data, Notes }: Pick<RestorePlanJson, 'Dat
     ...Notes.map((note) => `Note: ${note}.`),
   ]
 }
+
+/** A line with what the judge has seen of a restored stack. It is empty with a leader of 0.5.0. */
+export function describeRestoreProof({ Proof }: StackRestoreJson): string {
+  return Proof ? `It ${Proof.Text}.\n` : ''
+}

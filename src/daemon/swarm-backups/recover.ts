@@ -2,9 +2,11 @@ import type { RecoveryBackend, SwarmRecoverOptions } from '#api/swarm/backups.js
 import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
 import { conflict, invalid, kindOf, messageOf, notFound } from '#base/errors.js'
+import type { Logger } from '#base/log.js'
 import { asSentence } from '#base/sentence.js'
 import { shortId } from '#base/short-id.js'
 import { reportRecovery } from '#manager/stack-copies/recovery/report.js'
+import type { RecoveryVerdicts } from '#manager/stack-copies/recovery/verdicts.js'
 import { readBackup } from '#manager/swarm-backup/backup-file.js'
 import { trustedRoots } from '#manager/trust/ca/trust.js'
 import type { BackupCatalog, OpenCatalog, SavedSwarm } from '#model/backups/backup-catalog.js'
@@ -12,6 +14,7 @@ import type { BackupPlace } from '#model/backups/backup-place.js'
 import type { StackBackup } from '#model/backups/stack-backup.js'
 import type { RecoveryStart } from '#model/backups/swarm-recovery.js'
 import { describeAuthor, isOfTwin } from '#model/backups/twin-swarms.js'
+import type { AskSites } from '#model/stacks/proof.js'
 import { managerAt } from '#node/manager-at.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 
@@ -29,6 +32,9 @@ interface RecoveryDeps {
   node: SwarmNode
   openCatalog: OpenCatalog
   clock: Clock
+  log: Logger
+  askSites: AskSites
+  verdicts: RecoveryVerdicts
 }
 
 export function recoveryBackend(deps: RecoveryDeps): RecoveryBackend {
@@ -37,10 +43,9 @@ export function recoveryBackend(deps: RecoveryDeps): RecoveryBackend {
     reportRecovery: () => {
       // This throws the reason if the node is no manager.
       deps.node.control()
-      return reportRecovery(
-        must(deps.node.membership?.manager, 'a node with the control API has a manager').store.view(),
-        deps.clock.nowMs(),
-      )
+      const { store } = must(deps.node.membership?.manager, 'a node with the control API has a manager')
+      const { clock, log, askSites, verdicts } = deps
+      return reportRecovery(store.view(), (...asked) => verdicts.read({ store, clock, log, askSites }, ...asked))
     },
   }
 }

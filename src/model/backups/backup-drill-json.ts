@@ -1,3 +1,5 @@
+import { listSome } from '#base/list-some.js'
+import { describeProof, encodeProof, type ProofJson } from '../stacks/proof.js'
 import type { BackupDrill, DrillPhase, DrillResult } from './backup-drill.js'
 
 /** The answer of `/skep/v1/stacks/NAME/backup-test`. */
@@ -15,11 +17,17 @@ export interface DrillResultJson {
   Seconds: number
   /** Absent if the repository could not be read. */
   Backup?: { ID: string; Time: string }
+  /** What a test that has passed has proved. */
+  Proof?: ProofJson
   Message: string
   Output: string
   Notes: string[]
   /** Whether a node has yet to remove volumes of the copy. */
   HasLeftovers: boolean
+}
+
+function describeChecks(names: readonly string[]): string | undefined {
+  return names.length === 0 ? undefined : `the x-backup-check of ${listSome(names)} has passed`
 }
 
 export function encodeDrill({ run, last, postponed, leftovers }: BackupDrill): DrillJson {
@@ -30,6 +38,9 @@ export function encodeDrill({ run, last, postponed, leftovers }: BackupDrill): D
     Seconds: Math.round(result.durationMs / 1000),
     ...(result.backupId !== '' && {
       Backup: { ID: result.backupId, Time: new Date(result.backupTimeMs).toISOString() },
+    }),
+    ...(result.proof && {
+      Proof: { ...encodeProof(result.proof), Text: describeProof(result.proof, describeChecks(result.checked)) },
     }),
     Message: result.message,
     Output: result.output,

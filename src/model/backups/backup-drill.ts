@@ -1,4 +1,5 @@
 import type { Meta } from '../object.js'
+import type { Proof } from '../stacks/proof.js'
 
 export const drillActor = { kind: 'loop', name: 'backup tests' } as const
 
@@ -11,7 +12,7 @@ export interface BackupDrill {
   run?: DrillRun
   /** The last drill that has passed or failed. */
   last?: DrillResult
-  /** A later drill that had no room, or was interrupted. It proves nothing, so it does not replace `last`. */
+  /** A later drill that had no room, was interrupted, or had no service to test. It proves nothing, and so is never `last`. */
   postponed?: DrillResult
   /** The copies whose volumes may still be on nodes that were down, or could not remove them. */
   leftovers: { copy: string; nodeId: string }[]
@@ -37,7 +38,11 @@ export interface DrillRun {
 }
 
 export interface DrillResult extends Pick<DrillRun, 'copy' | 'backupId' | 'backupTimeMs' | 'notes'> {
-  outcome: 'passed' | 'failed' | 'no-room' | 'interrupted'
+  outcome: 'passed' | 'failed' | 'no-room' | 'interrupted' | 'nothing-tested'
+  /** What the judge has seen of a copy that has passed. The drills of 0.5.0 have none. */
+  proof?: Proof
+  /** The services whose `x-backup-check` has succeeded in such a copy. */
+  checked: string[]
   timeMs: number
   /** From the start of the restore until the result. */
   durationMs: number

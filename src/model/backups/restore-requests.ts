@@ -1,4 +1,6 @@
 import type { Actor } from '../access/actor.js'
+import { describeRevisionFailure } from '../monitoring/failure-text.js'
+import { encodeProof, type ProofJson } from '../stacks/proof.js'
 import type { BackupPlace } from './backup-place.js'
 import { isFromSnapshot } from './restore-kind.js'
 import { describeHalfRestored, type RestorePart, type RestorePhase, type StackRestore } from './stack-restore.js'
@@ -86,6 +88,10 @@ export interface StackRestoreJson {
   Time?: string
   Phase: RestorePhase
   Error: string
+  /** What the judge has seen of the stack, once the restore is done. */
+  Proof?: ProofJson
+  /** Set if the data is back and the tasks run, but a site does not answer: the sentence that says so. */
+  SiteError?: string
   /** Empty unless the restore was held up after it had replaced only a part of the data. */
   Warning: string
   /** The stack's new revision, or 0 as long as the stack is untouched. */
@@ -123,6 +129,8 @@ export function encodeRestore(restore: StackRestore): StackRestoreJson {
     ...(restore.backupTimeMs > 0 && { Time: new Date(restore.backupTimeMs).toISOString() }),
     Phase: restore.phase,
     Error: restore.error,
+    ...(restore.proof && { Proof: encodeProof(restore.proof) }),
+    ...(restore.failure?.kind === 'site-fails' && { SiteError: describeRevisionFailure(restore.failure) }),
     Warning: describeHalfRestored(restore) ?? '',
     Revision: restore.revision,
     Data: restore.parts.map(encodePart),

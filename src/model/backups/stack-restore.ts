@@ -6,6 +6,7 @@ import type { BackupPlace } from './backup-place.js'
 import { policyOf, type RestoreKind } from './restore-kind.js'
 import type { Lifetime } from '../stacks/stack-lifetime.js'
 import type { SealOpenings } from '../stacks/stack-seal.js'
+import type { Proof } from '../stacks/proof.js'
 
 /**
  * Up to `staging`, the stack is untouched. One transaction then replaces its services, whose tasks wait during `stopping`
@@ -41,6 +42,8 @@ export interface StackRestore extends RestoreOrder {
   /** Why it has failed, or what it waits for. `withFailure` writes both fields, and `failureOfRestore` reads them. */
   error: string
   failure?: Failure
+  /** Set when it is done. The restores of 0.5.0 have none. */
+  proof?: Proof
   backupTimeMs: number
   startedAtMs: number
   /** When the present phase has begun. */

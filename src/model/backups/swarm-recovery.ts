@@ -1,4 +1,7 @@
 import type { SwarmBackupSummary, SwarmRestoreRequest } from '../data/swarm-backup.js'
+import type { Site } from '../monitoring/site.js'
+import { addressPrefix } from '../networks/port-access.js'
+import type { ProofJson } from '../stacks/proof.js'
 
 /** How far a swarm has come that was restored with its recovery file. */
 export interface SwarmRecovery {
@@ -65,7 +68,7 @@ export interface RecoveryReport {
 export interface StackRecoveryReport {
   /** Empty for the services outside of stacks. */
   Name: string
-  /** A stack that is `blocked` needs a person. */
+  /** A stack is `running` if the judge has just found that it works. One that is `blocked` needs a person. */
   State: 'restoring' | 'starting' | 'running' | 'blocked'
   /** In RFC 3339. Absent unless the stack comes from a backup. */
   BackupTime?: string
@@ -74,4 +77,14 @@ export interface StackRecoveryReport {
   /** Sentences about what does not run, with the remedies. */
   Waits: string[]
   Notes: string[]
+  /** What is proved of a stack that runs. Absent for several services outside of stacks. */
+  Proof?: ProofJson
+  /** What its sites have answered the judge. Absent without a verdict, and in the answers of 0.5.0. */
+  Sites?: Site[]
+}
+
+/** The check of a port that is bound to an address asks only its tasks. */
+export function failIfAddressLost(site: Site, lostAddresses: readonly string[]): Site {
+  if (!lostAddresses.some((address) => site.Address.startsWith(addressPrefix(address)))) return site
+  return { ...site, State: 'fails', Detail: 'no host has this address. Publish the port on another one' }
 }

@@ -307,7 +307,7 @@ export const problemCodes = {
   'backup-untested': {
     section: 'services',
     check: 'backup test',
-    meaning: "There was no room to test a stack's backup, or the test was interrupted.",
+    meaning: "There was no room to test a stack's backup, the test was interrupted, or it had no service to test.",
     remedy: 'Make room on a node, or turn the tests off with x-backup in the Compose file.',
   },
   'restore-stuck': {

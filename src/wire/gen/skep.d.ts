@@ -4514,6 +4514,12 @@ export namespace skep {
             /** DrillResult output. */
             output: string;
 
+            /** DrillResult proof. */
+            proof?: (skep.v1.Findings.$Properties|null);
+
+            /** DrillResult checked. */
+            checked: string[];
+
             /**
              * Creates a new DrillResult instance using the specified properties.
              * @param [properties] Properties to set
@@ -4572,6 +4578,12 @@ export namespace skep {
 
                 /** DrillResult output */
                 output?: (string|null);
+
+                /** DrillResult proof */
+                proof?: (skep.v1.Findings.$Properties|null);
+
+                /** DrillResult checked */
+                checked?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13788,6 +13800,9 @@ export namespace skep {
             /** StackRestore failure. */
             failure?: (skep.v1.Failure.$Properties|null);
 
+            /** StackRestore proof. */
+            proof?: (skep.v1.Findings.$Properties|null);
+
             /**
              * Creates a new StackRestore instance using the specified properties.
              * @param [properties] Properties to set
@@ -13897,6 +13912,9 @@ export namespace skep {
 
                 /** StackRestore failure */
                 failure?: (skep.v1.Failure.$Properties|null);
+
+                /** StackRestore proof */
+                proof?: (skep.v1.Findings.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

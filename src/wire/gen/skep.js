@@ -6818,6 +6818,7 @@ export const skep = $root.skep = (() => {
 
             const DrillResult = function (properties) {
                 this.notes = [];
+                this.checked = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -6833,6 +6834,8 @@ export const skep = $root.skep = (() => {
             DrillResult.prototype.durationMs = 0;
             DrillResult.prototype.message = "";
             DrillResult.prototype.output = "";
+            DrillResult.prototype.proof = null;
+            DrillResult.prototype.checked = $util.emptyArray;
 
             DrillResult.create = function(properties) {
                 return new DrillResult(properties);
@@ -6864,6 +6867,11 @@ export const skep = $root.skep = (() => {
                     writer.uint32(66).string(message.message);
                 if (message.output != null && message.output !== "")
                     writer.uint32(74).string(message.output);
+                if (message.proof != null)
+                    $root.skep.v1.Findings.encode(message.proof, writer.uint32(82).fork(), _depth + 1).ldelim();
+                if (message.checked != null && message.checked.length)
+                    for (let i = 0; i < message.checked.length; ++i)
+                        writer.uint32(90).string(message.checked[i]);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6975,6 +6983,20 @@ export const skep = $root.skep = (() => {
                                 message.output = value;
                             else
                                 delete message.output;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.proof = $root.skep.v1.Findings.decode(reader, reader.size(), $undefined, _depth + 1, message.proof);
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.checked && message.checked.length))
+                                message.checked = [];
+                            message.checked.push(reader.stringVerify());
                             continue;
                         }
                     }
@@ -21110,6 +21132,7 @@ export const skep = $root.skep = (() => {
             StackRestore.prototype.fromSnapshot = null;
             StackRestore.prototype.consumesSnapshot = null;
             StackRestore.prototype.failure = null;
+            StackRestore.prototype.proof = null;
 
             let $oneOfFields;
 
@@ -21190,6 +21213,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(192).bool(message.consumesSnapshot);
                 if (message.failure != null)
                     $root.skep.v1.Failure.encode(message.failure, writer.uint32(202).fork(), _depth + 1).ldelim();
+                if (message.proof != null)
+                    $root.skep.v1.Findings.encode(message.proof, writer.uint32(210).fork(), _depth + 1).ldelim();
                 if (message.fork != null)
                     $root.skep.v1.ForkOrder.encode(message.fork, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
@@ -21431,6 +21456,12 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
+                            continue;
+                        }
+                    case 26: {
+                            if (wireType !== 2)
+                                break;
+                            message.proof = $root.skep.v1.Findings.decode(reader, reader.size(), $undefined, _depth + 1, message.proof);
                             continue;
                         }
                     }

@@ -103,6 +103,8 @@ describe('forks and rehearsals', function () {
     writeVersion('two')
     const output = await deploy(0, ['try'])
     assert.match(output, /try_web answers at http:\/\/try.localhost/)
+    assert.match(output, /try_web answers at sealed route shop.localhost/)
+    assert.doesNotMatch(await host.skep('http', 'ls'), /shop\.localhost.*try_web/)
     assert.doesNotMatch(output, /internal|runs without|stays a bind/)
     await assertState('try', 'two', 'one,two,')
     await assertState('shop', 'one', 'one,')
@@ -157,6 +159,7 @@ describe('forks and rehearsals', function () {
     const env = { PATH: writeSshStandIn(join(lab.folder, 'ssh'), host.socketPath) }
     const output = await deploy(0, ['--rehearse'], { url: 'ssh://ann@192.0.2.9', env })
     assert.match(output, /^The migration migrate took \d.*s\.\nThe rehearsal has worked/m)
+    assert.match(output, /^In the fork, the new version started, and its site answers; no data was checked\.$/m)
     await assertState('shop', 'three', 'one,three,')
     await assertNoRehearsal()
   })

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { unlessAborted } from '#base/abort.js'
+import { listSealedChecks } from '#daemon/sites/sealed-sites.js'
 import { drillLoop } from '#manager/stack-copies/drill/drill-loop.js'
 import { stackRestoreLoop } from '#manager/stack-copies/restore/loop.js'
 import { requestDrill } from '#manager/stack-copies/rules/drills.js'
@@ -14,6 +15,7 @@ import type { AskNode } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { currentRelease } from '#model/release.js'
 import { defaultBackupSchedule } from '#model/settings/backup-settings.js'
+import type { AskSites } from '#model/stacks/proof.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 import { noAnswers } from '../cluster/asked-nodes.js'
@@ -25,6 +27,7 @@ const databaseBytes = 40 * 1024 ** 2
 
 interface Options {
   db?: ServiceParts
+  web?: ServiceParts
   savedBytes?: number
   leftOut?: LeftOut[]
 }
@@ -36,6 +39,8 @@ export class DrilledSwarm implements AsyncDisposable {
   readonly volumes = new Map<string, string | undefined>()
   readonly checks: string[] = []
   checkResult: ResultOf<'check'> = { exitCode: 0, output: '' }
+  /** What the sealed routes of the copy answer. */
+  status = 200
   /** The node answers nothing in this phase, until the leader changes. */
   stalledPhase: DrillPhase | undefined
   private loops: (AsyncDisposable & { clockWasSet(): void })[] = []
@@ -104,7 +109,13 @@ export class DrilledSwarm implements AsyncDisposable {
     await this.stopLoops()
     this.stalledPhase = undefined
     const images = { isComplete: false, holdersOf: () => [] }
-    const deps = { ...this.manager.deps, askNode: this.askNode, openCatalog: this.catalog.open, images }
+    const deps = {
+      ...this.manager.deps,
+      askNode: this.askNode,
+      askSites: this.askSites,
+      openCatalog: this.catalog.open,
+      images,
+    }
     const loops = [stackRestoreLoop(deps), drillLoop(deps)]
     this.loops = loops
     for (const loop of loops) loop.start()
@@ -132,7 +143,7 @@ export class DrilledSwarm implements AsyncDisposable {
     }
   }
 
-  private async saveBackup({ db, savedBytes = databaseBytes, leftOut = [] }: Options): Promise<void> {
+  private async saveBackup({ db, web, savedBytes = databaseBytes, leftOut = [] }: Options): Promise<void> {
     const { store, clock } = this.manager
     const container = {
       Mounts: [{ Source: 'shop_data', Target: '/data' }],
@@ -140,7 +151,7 @@ export class DrilledSwarm implements AsyncDisposable {
     }
     const services = [
       stackService('db', { container, ...db }),
-      stackService('web', { service: { Skep: { DependsOn: [{ Service: 'shop_db' }] } } }),
+      stackService('web', { service: { Skep: { DependsOn: [{ Service: 'shop_db' }] } }, ...web }),
     ]
     const secrets = [{ name: 'shop_key', labels: ofShop, data: new Uint8Array(1) }]
     const description = { ...describeShop({ services, secrets }, [{ name: 'shop_data', bytes: savedBytes }]), leftOut }
@@ -154,6 +165,17 @@ export class DrilledSwarm implements AsyncDisposable {
       const record = nextRecord(tx, { stack: 'shop', schedule: defaultBackupSchedule, included: [] }, nowMs)
       putRecord(tx, { ...record, last: { ...facts, id, timeMs: nowMs } })
     })
+  }
+
+  private readonly askSites: AskSites = async () => {
+    const { manager, status } = this
+    const deps = {
+      view: manager.store.view(),
+      clock: manager.clock,
+      askOnNode: async () => ({ result: 'answered' as const, status }),
+    }
+    const checks = deps.view.list('service').flatMap((service) => listSealedChecks(deps, service))
+    return Promise.all(checks.map(async ({ site, run }) => ({ ...site, ...(await run()) })))
   }
 
   private readonly askNode: AskNode = (_nodeId, kind, body, signal) => {

@@ -37,9 +37,13 @@ export function describeKept({ Kept, Revision }: StackRestoreJson, stack: string
   return `${['The replaced data is kept. To go back to it, scale the services that use it to 0, and then:', ...steps, `  ${last}`].join('\n')}\n`
 }
 
-export function describeFailure({ Phase, Error: error, Revision, Warning }: StackRestoreJson, stack: string): string {
+export function describeFailure(
+  { Phase, Error: error, SiteError, Revision, Warning }: StackRestoreJson,
+  stack: string,
+): string {
   if (Warning !== '') return `Stack ${stack} was not restored. ${asSentence(error)} ${asSentence(Warning)}`
   if (Phase === 'cancelled') return `The restore of ${stack} was cancelled. ${nothingChanged}`
   if (Revision === 0) return `Stack ${stack} was not restored. ${asSentence(error)} ${nothingChanged}`
+  if (SiteError) return `The data of ${stack} is restored, but ${SiteError}\nSee "skep status ${stack}".`
   return `The restored stack ${stack} does not run: ${error}\nSee "skep status ${stack}".`
 }

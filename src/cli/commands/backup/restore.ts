@@ -5,7 +5,7 @@ import { nothingChanged } from '#model/stacks/change-plan.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
 import { confirm } from '../../stack/consent.js'
-import { followRestore } from '../../stack/follow-restore.js'
+import { describeRestoreProof, followRestore } from '../../stack/follow-restore.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { warnOfUnreachableSites } from '../../unreachable-sites.js'
 import { readGivenPlace, recoveryFileFlags } from './recovery-file.js'
@@ -17,7 +17,7 @@ export const restore = verb({
   name: 'restore',
   summary: 'Restore a stack with its data from a backup',
   details:
-    'It shows its plan, and asks before it replaces anything. The stack keeps serving while the data is downloaded, and until then Ctrl-C cancels the restore. The replaced data is kept. It exits with 0 only if the restored stack runs.',
+    'It shows its plan, and asks before it replaces anything. The stack keeps serving while the data is downloaded, and until then Ctrl-C cancels the restore. The replaced data is kept. It exits with 0 only if the restored stack runs, and its sites answer.',
   usage: 'STACK',
   minArgs: 1,
   maxArgs: 1,
@@ -47,7 +47,7 @@ export const restore = verb({
     const ended = await followRestore(context, stack, started, { goesOn })
     stdout.write(escapeInLines(describeKept(ended, stack)))
     if (ended.Phase !== 'done') throw conflict(describeFailure(ended, stack))
-    stdout.write(`Stack ${stack} is restored, and runs as revision ${ended.Revision}.\n`)
+    stdout.write(`Stack ${stack} is restored, and runs as revision ${ended.Revision}.\n${describeRestoreProof(ended)}`)
     await warnOfUnreachableSites(context, stack)
     return 0
   },

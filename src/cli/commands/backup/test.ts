@@ -28,7 +28,7 @@ export const test = verb({
   name: 'test',
   summary: "Prove that a stack's newest backup restores",
   details: [
-    'Restores the backup as a sealed copy that can reach nobody, waits until it is healthy, runs each x-backup-check, and removes the copy.',
+    'Restores the backup as a sealed copy that can reach nobody, waits until it is healthy, asks it for its pages, runs each x-backup-check, and removes the copy.',
     'Exits with 1 unless the test passes. The test goes on after Ctrl-C.',
   ].join('\n'),
   usage: 'STACK',
@@ -81,11 +81,15 @@ async function awaitNews({ api, clock }: Context, stack: string): Promise<DrillJ
   }
 }
 
-function describeResult(stack: string, { Outcome, Backup, Seconds, Message, Output }: DrillResultJson): string[] {
+function describeResult(
+  stack: string,
+  { Outcome, Backup, Seconds, Message, Output, Proof }: DrillResultJson,
+): string[] {
   const backup = Backup
     ? `Backup ${shortId(Backup.ID)} of ${stack}, from ${describeTime(Backup.Time)},`
     : `The backup of ${stack}`
-  if (Outcome === 'passed') return [`${backup} was restored and works. The test took ${Seconds} s.`]
+  const proved = Proof ? [`The copy ${Proof.Text}.`] : []
+  if (Outcome === 'passed') return [...proved, `${backup} was restored and works. The test took ${Seconds} s.`]
   if (Outcome !== 'failed') return [`${backup} was not tested. ${Message}`]
   const output = Output === '' ? [] : ['Its last output:', ...Output.split('\n').map((line) => `  ${line}`)]
   return [`${backup} has failed its test. ${Message}`, ...output]

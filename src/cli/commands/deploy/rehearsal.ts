@@ -5,7 +5,6 @@ import { humanDuration } from '#base/human-duration.js'
 import type { Changes } from '#client/plans.js'
 import { isSwitching } from '#model/backups/stack-restore.js'
 import { rehearsalLifetimeMs } from '#model/stacks/stack-fork.js'
-import { describeRevisionMessage } from '#model/monitoring/failure-of-json.js'
 import type { Context } from '../../context.js'
 import { errorText, ExitError } from '../../errors.js'
 import { endingSignals } from '../../progress/converge.js'
@@ -15,7 +14,10 @@ import { waitUntil } from '../../wait-until.js'
 import { followApplied } from '../../stack/apply.js'
 import { removeWholeStack } from '../../stack/remove.js'
 import { explainFailure, makeFork } from '../../stack/make-fork.js'
+import { listStackServices } from '../../stack/names.js'
 import { MigrationTimes } from './migration-times.js'
+import { concludeRehearsal } from './rehearsal-result.js'
+import { askForVerdict, type Verdict } from './serving.js'
 
 const samplePeriodMs = 100
 const swapWaitMs = 60_000
@@ -66,34 +68,45 @@ export class Rehearsal {
     const forked = await makeFork(context, stack, { From: original }, { goesOn: '', quiet: flags.quiet })
     // The new version may be the very fix for that.
     if (forked.Phase !== 'done')
-      context.stderr.write(escapeInLines(`WARNING: the present version does not run in the fork: ${forked.Error}\n`))
+      context.stderr.write(
+        escapeInLines(`WARNING: the present version does not work in the fork: ${forked.SiteError ?? forked.Error}\n`),
+      )
     const times = new MigrationTimes(context, stack)
     await times.sample()
     using _sampling = repeat(context, samplePeriodMs, () => times.sample())
-    await this.deploy(changes)
+    const { Sites: before = [] } = await context.api.stacks.revision(stack, forked.Revision)
+    const verdict = await this.deploy(changes)
     await times.sample()
     this.checkInterruption()
-    context.stdout.write([...times.describe(), 'The rehearsal has worked.\n'].join('\n'))
+    context.stdout.write(escapeInLines([...times.describe(), ...concludeRehearsal(verdict, before), ''].join('\n')))
   }
 
-  private async deploy(changes: Changes): Promise<void> {
+  /** Returns the judge's verdict on the fork. Throws if its services have failed. */
+  private async deploy(changes: Changes): Promise<Verdict> {
     const { context, stack } = this
     const applied = await context.api.plans.apply({ ...changes, Stack: stack })
     this.checkInterruption()
     const specs = applied.Changes.flatMap(({ Kind, Action, Name }) =>
       Kind === 'service' && Action !== 'remove' ? { Name } : [],
     )
+    const { Revision: number } = applied
+    const readOwn = async () => (number === undefined ? undefined : await context.api.stacks.revision(stack, number))
     try {
       await followApplied(context, { stack, specs, applied }, { ...this.flags, isUndone: true })
     } catch (thrown) {
-      if (!(thrown instanceof ExitError) || thrown.code !== 1 || applied.Revision === undefined) throw thrown
+      if (!(thrown instanceof ExitError) || thrown.code !== 1 || number === undefined) throw thrown
       // The report on the services advises commands for a stack that is about to go.
-      throw new ExitError(1, (await explainFailure(context, stack, applied.Revision)) ?? thrown.message)
+      const cause = (await explainFailure(context, stack, number)) ?? thrown.message
+      const own = await readOwn().catch(() => undefined)
+      // Without an origin, the new version has brought this fault, and the judge may know of others.
+      if (own?.Outcome === 'failed' && own.Failure?.Kind === 'site-fails' && own.FaultOrigin)
+        return { ...own, Outcome: 'failed' }
+      throw new ExitError(1, cause)
     }
-    // A deployment that changes nothing makes no revision.
-    if (applied.Revision !== undefined) return
-    const verdict = await context.api.stacks.verdict(stack)
-    if (verdict.Outcome === 'failed') throw new ExitError(1, describeRevisionMessage(verdict))
+    const own = await readOwn()
+    if (own?.Proof) return { ...own, Outcome: 'completed' }
+    // A deployment that changes nothing makes no revision, and a leader of 0.5.0 gives no proof.
+    return askForVerdict(context, { stack, isChanged: true }, await listStackServices(context.api, stack, true))
   }
 
   private checkInterruption(): void {

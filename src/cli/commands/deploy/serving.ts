@@ -29,7 +29,7 @@ export interface Serving {
   quiet: boolean
 }
 
-type Verdict = StackVerdictJson & Pick<RevisionJson, 'FaultOrigin'>
+export type Verdict = StackVerdictJson & Pick<RevisionJson, 'FaultOrigin'>
 
 /** Prints the addresses, and returns the exit code. Throws an `ExitError` with the reasons unless that is 0. */
 export async function reportServing(context: Context, serving: Serving): Promise<number> {
@@ -86,9 +86,9 @@ function findOwnVerdict({ Revisions: revisions }: StackJson, { isOwn, revision }
   return own?.Proof && { ...own, Outcome: 'completed' }
 }
 
-function askForVerdict(
+export function askForVerdict(
   context: Context,
-  { stack, isChanged }: Serving,
+  { stack, isChanged }: Pick<Serving, 'stack' | 'isChanged'>,
   services: readonly SwarmService[],
 ): Promise<Verdict> {
   return context.api.stacks.verdict(stack, { isPatient: isChanged }).catch((thrown: unknown) => {

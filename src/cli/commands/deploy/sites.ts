@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import { parseHost } from '#client/host.js'
-import { describeSiteState, type Site } from '#model/monitoring/site.js'
+import { describeSiteState, siteName, type Site } from '#model/monitoring/site.js'
 import { addressPrefix } from '#model/networks/port-access.js'
 import type { Context } from '../../context.js'
 
@@ -35,7 +35,9 @@ export async function explainCertificates({ api }: Context, sites: readonly Site
 }
 
 /** A port that has answered a request is a URL. One that is bound to an address has that address already. */
-export function addressOf({ Kind: kind, Address: address, Status: status }: Site, host: string): string {
+export function addressOf(site: Site, host: string): string {
+  const { Kind: kind, Address: address, Status: status } = site
+  if (site.IsSealed) return siteName(site)
   if (kind === 'route') return address
   const place = `${address.includes(':') ? '' : addressPrefix(host)}${address.replace(/\/tcp$/, '')}`
   const remark = /^(127\.|\[::1\])/.test(address) ? localRemark : ''

@@ -6,6 +6,7 @@ import { verb } from '../../command.js'
 import { routeLines } from '../../route-urls.js'
 import { describeForkPlan, explainFailure, makeFork } from '../../stack/make-fork.js'
 import { confirm } from '../../stack/consent.js'
+import { describeRestoreProof } from '../../stack/follow-restore.js'
 import { listStackServices } from '../../stack/names.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { readVariables } from './follow.js'
@@ -46,12 +47,18 @@ export const fork = verb({
     }
     const ended = await makeFork(context, stack, request, { goesOn: `The fork goes on. See "skep status ${stack}".` })
     if (ended.Phase !== 'done') {
+      const { SiteError: site } = ended
+      const outlook = `It stays for now. See "skep status ${stack}".`
+      if (site)
+        throw conflict(`The fork ${stack} runs, but ${site} It may need something outside its seal.\n${outlook}`)
       const reason = (await explainFailure(context, stack, ended.Revision)) ?? ended.Error
-      throw conflict(`The fork ${stack} does not run: ${reason}\nIt stays for now. See "skep status ${stack}".`)
+      throw conflict(`The fork ${stack} does not run: ${reason}\n${outlook}`)
     }
     const specs = (await listStackServices(api, stack)).flatMap(({ Spec: spec }) => spec ?? [])
     stdout.write(await routeLines(api, specs, { detach: false }))
-    stdout.write(`Stack ${stack} runs as a fork of ${original}, with its data of ${ended.Time}.\n`)
+    stdout.write(
+      `Stack ${stack} runs as a fork of ${original}, with its data of ${ended.Time}.\n${describeRestoreProof(ended)}`,
+    )
     return 0
   },
 })

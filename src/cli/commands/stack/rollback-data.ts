@@ -11,7 +11,7 @@ import { ExitError } from '../../errors.js'
 import { timeoutCode } from '../../progress/converge.js'
 import type { WaitFlags } from '../../progress/wait-flags.js'
 import { confirm } from '../../stack/consent.js'
-import { describeRestoredData, followRestore } from '../../stack/follow-restore.js'
+import { describeRestoredData, describeRestoreProof, followRestore } from '../../stack/follow-restore.js'
 import type { ReviewOptions } from '../../stack/review.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { warnOfUnreachableSites } from '../../unreachable-sites.js'
@@ -49,7 +49,9 @@ export async function rollBackData(
   }
   const ended = await waitForEnd(context, stack, started, { ...options, goesOn })
   if (ended.Phase === 'done')
-    stdout.write(`Stack ${stack} is rolled back to ${plan.Time}, and runs as revision ${ended.Revision}.\n`)
+    stdout.write(
+      `Stack ${stack} is rolled back to ${plan.Time}, and runs as revision ${ended.Revision}.\n${describeRestoreProof(ended)}`,
+    )
   stdout.write(describeWayBack(ended, stack))
   if (ended.Phase !== 'done') throw conflict(describeFailure(ended, stack))
   await warnOfUnreachableSites(context, stack)
@@ -90,8 +92,12 @@ function describeWayBack({ Revision, ConsumesSnapshot }: StackRestoreJson, stack
   return `${ofRoom}To undo this, run "skep stack rollback ${stack} --data --to ${Revision - 1}".\n`
 }
 
-function describeFailure({ Phase, Error: error, Revision, Warning }: StackRestoreJson, stack: string): string {
+function describeFailure(
+  { Phase, Error: error, SiteError, Revision, Warning }: StackRestoreJson,
+  stack: string,
+): string {
   if (Warning !== '') return `Stack ${stack} was not rolled back. ${asSentence(error)} ${asSentence(Warning)}`
+  if (SiteError) return `The code and data of ${stack} are rolled back, but ${SiteError}\nSee "skep status ${stack}".`
   if (Revision > 0) return `Stack ${stack} does not run after its rollback: ${error}\nSee "skep status ${stack}".`
   if (Phase === 'cancelled') return `The rollback of ${stack} was cancelled. ${nothingChanged}`
   return `Stack ${stack} was not rolled back. ${asSentence(error)} ${nothingChanged}`

@@ -2,14 +2,18 @@ import { delay } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
-import type { RecoveryReport, RecoveryRequest } from '#model/backups/swarm-recovery.js'
-import type { Site } from '#model/monitoring/site.js'
-import { addressPrefix } from '#model/networks/port-access.js'
+import {
+  failIfAddressLost,
+  type RecoveryReport,
+  type RecoveryRequest,
+  type StackRecoveryReport,
+} from '#model/backups/swarm-recovery.js'
 import type { Context } from '../../context.js'
 import { errorText } from '../../errors.js'
 import { readUnlockKey } from '../../hosts/one-at-a-time.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { waitUntil } from '../../wait-until.js'
+import { judgeForOldLeader } from '../deploy/without-judge.js'
 import { describeRestoredState } from './backup.js'
 import { initOnHost } from './init-host.js'
 import { describeOutcome, describeProgress, isRecovered } from './recovery-text.js'
@@ -23,8 +27,6 @@ const blockedPollsMin = 5
 const stalledMs = 300_000
 /** The daemon may restart meanwhile. */
 const silenceMaxMs = 120_000
-/** A site may answer a little later than its tasks run. */
-const sitesWaitMs = 30_000
 
 /** `swarm init --from` with a recovery file, on the daemon or on a bare host. Returns the exit code. */
 export async function recoverSwarm(
@@ -72,15 +74,27 @@ async function followRecovery(context: Context, api: EngineApi): Promise<number>
     )
     return 0
   }
-  const sites = (await waitForSites(context, api, report)).map((site) => failIfAddressLost(site, report))
-  context.stdout.write(escapeInLines(describeOutcome(report, sites, context.clock.nowMs())))
-  return isRecovered(report, sites) ? 0 : 1
+  const whole = {
+    ...report,
+    Stacks: await Promise.all(report.Stacks.map((one) => withSites(context, api, report, one))),
+  }
+  context.stdout.write(escapeInLines(describeOutcome(whole, context.clock.nowMs())))
+  return isRecovered(whole) ? 0 : 1
 }
 
-/** The check of a port that is bound to an address asks only its tasks. */
-function failIfAddressLost(site: Site, { LostAddresses }: RecoveryReport): Site {
-  if (!LostAddresses.some((address) => site.Address.startsWith(addressPrefix(address)))) return site
-  return { ...site, State: 'fails', Detail: 'no host has this address. Publish the port on another one' }
+/** A daemon of 0.5.0 says that a stack runs without asking its sites. */
+async function withSites(
+  context: Context,
+  api: EngineApi,
+  { LostAddresses }: RecoveryReport,
+  stack: StackRecoveryReport,
+): Promise<StackRecoveryReport> {
+  if (stack.State !== 'running' || stack.Sites) return stack
+  const { Sites: all = [] } = await judgeForOldLeader({ ...context, api }, stack.Name, [], true)
+  const Sites = all
+    .filter(({ Stack = '' }) => Stack === stack.Name)
+    .map((site) => failIfAddressLost(site, LostAddresses))
+  return { ...stack, Sites, ...(Sites.some(({ State }) => State === 'fails') && { State: 'blocked' }) }
 }
 
 async function waitForStacks(context: Context, api: EngineApi): Promise<RecoveryReport> {
@@ -114,15 +128,4 @@ async function fetchReport(context: Context, api: EngineApi): Promise<RecoveryRe
   context.signal.throwIfAborted()
   if (report) return report
   throw unavailable(`${error}\nThe recovery goes on while skepd runs. Repeat this command to follow it.`)
-}
-
-async function waitForSites({ clock, signal }: Context, api: EngineApi, { Stacks }: RecoveryReport): Promise<Site[]> {
-  const untilMs = clock.monotonicMs() + sitesWaitMs
-  const shouldAnswer = ({ Stack = '' }: Site): boolean =>
-    Stacks.some(({ Name, State }) => Name === Stack && State === 'running')
-  for (; ; await delay(clock, pollMs, signal)) {
-    const sites = (await api.system.sites({}, signal)).filter(({ ServiceID }) => ServiceID !== undefined)
-    if (clock.monotonicMs() >= untilMs || !sites.some((site) => site.State === 'fails' && shouldAnswer(site)))
-      return sites
-  }
 }

@@ -1,7 +1,7 @@
 import { humanSize } from '#base/byte-size.js'
 import { durationAtMost } from '#base/human-duration.js'
 import type { RecoveryReport, StackRecoveryReport } from '#model/backups/swarm-recovery.js'
-import { describeSiteState, siteName, type Site } from '#model/monitoring/site.js'
+import { describeSiteState, siteName } from '#model/monitoring/site.js'
 import { localMinute } from '../../units.js'
 
 const nameOf = ({ Name }: StackRecoveryReport): string => Name || 'services outside stacks'
@@ -16,24 +16,25 @@ export function describeProgress(stack: StackRecoveryReport): string[] {
   return [`restoring${part}`, ...Waits].map((text) => `${nameOf(stack)}: ${text}`)
 }
 
-export function isRecovered({ Stacks }: RecoveryReport, sites: readonly Site[]): boolean {
-  return Stacks.every(({ State }) => State === 'running') && !sites.some(({ State }) => State === 'fails')
+export const isRecovered = ({ Stacks }: RecoveryReport): boolean => Stacks.every(({ State }) => State === 'running')
+
+function describeHead(stack: StackRecoveryReport): string {
+  if (stack.State === 'running') return nameOf(stack)
+  return `${nameOf(stack)} (${stack.Sites?.some(({ State }) => State === 'fails') ? 'DOES NOT ANSWER' : 'NOT RUNNING'})`
 }
 
-export function describeOutcome(report: RecoveryReport, sites: readonly Site[], nowMs: number): string {
+export function describeOutcome(report: RecoveryReport, nowMs: number): string {
+  const sites = report.Stacks.flatMap(({ Sites = [] }) => Sites)
   const blocks = report.Stacks.flatMap((stack) => [
-    stack.State === 'running' ? nameOf(stack) : `${nameOf(stack)} (NOT RUNNING)`,
-    ...sites
-      .filter(({ Stack = '' }) => Stack === stack.Name)
-      .map((site) => `  site   ${siteName(site)} ${describeSiteState(site)}`),
+    describeHead(stack),
+    ...(stack.Sites ?? []).map((site) => `  site   ${siteName(site)} ${describeSiteState(site)}`),
     ...(stack.BackupTime === undefined ? [] : [`  data   ${describeAge(Date.parse(stack.BackupTime), nowMs)}`]),
+    ...(stack.Proof ? [`  proof  ${stack.Proof.Text}`] : []),
     ...stack.Notes.map((note) => `  note   ${note}`),
     ...stack.Waits.map((wait) => `  waits  ${wait}`),
   ])
   const ending = [
-    isRecovered(report, sites)
-      ? 'The swarm is back.'
-      : 'Not everything is back. "skep status" shows the present state.',
+    isRecovered(report) ? 'The swarm is back.' : 'Not everything is back. "skep status" shows the present state.',
     sites.some(({ Kind }) => Kind === 'route') && 'The sites were checked on this host. Point their DNS records at it.',
     report.AreSchedulesHeld &&
       'WARNING: This swarm makes no scheduled backups, and runs no scheduled jobs. Once the old swarm is off for good, run "skep swarm resume".',

@@ -3,6 +3,7 @@ import { unavailable } from '#base/errors.js'
 import { setScheduleHold } from '#manager/activities/rules/schedule-hold.js'
 import { groupsOn } from '#manager/data/moves/groups.js'
 import { planDrain } from '#manager/data/moves/plan.js'
+import { encodeDrill } from '#model/backups/backup-drill-json.js'
 import { Availability, NodeState } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
@@ -14,12 +15,64 @@ const reserving = (gigabytes: number) => ({
   task: { Resources: { Reservations: { MemoryBytes: gigabytes * 1024 ** 3 } } },
 })
 
+const route = { 'skep.http': 'shop.test=80' }
+const proofOf = ({ row }: DrilledSwarm): string | undefined => encodeDrill(row).Results[0]?.Proof?.Text
+
 describe('the test of a backup', () => {
   it('passes after the check, and leaves only its result', async () => {
     await using swarm = await DrilledSwarm.start({ db: { labels: { 'skep.backup.check': 'verify' } } })
     assert.equal((await swarm.drill()).outcome, 'passed')
     assert.deepEqual(swarm.checks, ['verify'])
+    assert.equal(proofOf(swarm), 'started; it has no site, and the x-backup-check of db has passed')
     await swarm.assertClean()
+  })
+
+  it('asks the copy for its pages, and fails if they are errors', async () => {
+    await using swarm = await DrilledSwarm.start({ web: { labels: route } })
+    await swarm.drill()
+    assert.equal(proofOf(swarm), 'started, and its site answers; no data was checked')
+    swarm.status = 500
+    const { outcome, message, proof } = await swarm.drill()
+    assert.deepEqual([outcome, proof], ['failed', undefined])
+    assert.match(message, /^web does not answer at sealed route shop\.test \(status 500\)\. If it fails only because/)
+  })
+
+  for (const [label, value] of Object.entries({ 'skep.http.expect-errors': 'true', 'skep.backup.check': 'off' }))
+    it(`lets the errors of a sealed application pass with ${label}, and says what it has not proved`, async () => {
+      await using swarm = await DrilledSwarm.start({ web: { labels: { ...route, [label]: value } } })
+      swarm.status = 500
+      await swarm.drill()
+      assert.equal(proofOf(swarm), 'started, but its site was not checked; no data was checked')
+    })
+
+  it('has not passed if no service was tested, and ends the verdict before it', async () => {
+    const off = { labels: { 'skep.backup.check': 'off' } }
+    await using swarm = await DrilledSwarm.start({
+      db: off,
+      web: { service: { Mode: { Replicated: { Replicas: 0 } } } },
+    })
+    swarm.catalog.failure = unavailable('the repository does not answer')
+    assert.equal((await swarm.drill()).outcome, 'failed')
+    swarm.catalog.failure = undefined
+    assert.deepEqual([(await swarm.drill()).outcome, swarm.row.last], ['nothing-tested', undefined])
+    await swarm.assertClean()
+  })
+
+  it('ends a test whose copy an older release has sealed, and says that no page was asked for', async () => {
+    await using swarm = await DrilledSwarm.start({ web: { labels: route } })
+    await swarm.manager.create('shop_web', { labels: { [stackLabel]: 'shop', ...route } })
+    await swarm.reach('starting')
+    await swarm.manager.store.update((tx) => {
+      const web = tx.byName('service', `${swarm.row.run?.copy}_web`) ?? assert.fail()
+      const { 'skep.sealed.http': _, ...labels } = web.spec.labels
+      tx.update('service', { ...web, spec: { ...web.spec, labels } })
+    })
+    await swarm.changeLeader()
+    const { outcome, notes } = await swarm.finish()
+    assert.deepEqual(
+      [outcome, notes.at(-1)],
+      ['passed', 'The copy has none of the sites of shop, so no page was asked for.'],
+    )
   })
 
   for (const phase of ['restoring', 'starting', 'checking', 'removing'] as const)

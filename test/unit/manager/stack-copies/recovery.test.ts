@@ -1,7 +1,10 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { unavailable } from '#base/errors.js'
+import { unlessAborted } from '#base/abort.js'
+import { describeOutcome } from '#cli/commands/swarm/recovery-text.js'
 import { reportRecovery } from '#manager/stack-copies/recovery/report.js'
+import { RecoveryVerdicts } from '#manager/stack-copies/recovery/verdicts.js'
 import { nextRecord, putRecord } from '#manager/stack-copies/rules/records.js'
 import { awaitsRecovery } from '#manager/stack-copies/rules/recovery.js'
 import { describeStackObjects } from '#manager/stack-copies/rules/stack-objects.js'
@@ -32,6 +35,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
   let manager: TestManager
   let control: Control
   let catalog: MemoryCatalog
+  let verdicts: RecoveryVerdicts
   /** The kinds of the jobs that nodes have finished. */
   let jobs: string[]
   let isStagingSlow: boolean
@@ -41,8 +45,17 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
   const openCatalog = () => catalog.open(findPlace(), new AbortController().signal)
   const serviceOf = (stack: string): Service =>
     must(manager.store.view().byName('service', `${stack}_app`), 'it exists')
-  const listStates = (): string[] =>
-    reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks.map(({ Name, State }) => `${Name} ${State}`)
+  const report = () =>
+    reportRecovery(manager.store.view(), (...asked) =>
+      verdicts.read({ ...manager.deps, askSites: manager.askSites }, ...asked),
+    )
+
+  /** The first report has the judge begin. */
+  async function listStates(): Promise<string[]> {
+    report()
+    await settle(1_000)
+    return report().Stacks.map(({ Name, State }) => `${Name} ${State}`)
+  }
 
   /** The image and node of the stack's task, or else why it waits. */
   function stateOf(stack: string): string {
@@ -178,6 +191,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     control = controlFixture(Object.assign({}, manager, { cluster: manager.raft })).control
     catalog = new MemoryCatalog(manager.clock)
     Object.assign(manager.deps, { openCatalog: catalog.open })
+    verdicts = new RecoveryVerdicts()
     jobs = []
     held = {}
     isStagingSlow = false
@@ -191,7 +205,10 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
       return { result: job.kind === 'swap' ? { kept: [] } : {} }
     })
   })
-  afterEach(() => manager[Symbol.asyncDispose]())
+  afterEach(() => {
+    verdicts[Symbol.dispose]()
+    return manager[Symbol.asyncDispose]()
+  })
 
   it('get the code of their backup although the state is newer, and start only with their data', async () => {
     await deploy('shop')
@@ -200,13 +217,13 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     isStagingSlow = true
     await restoreSwarm()
     await settle(3_000)
-    assert.deepEqual([stateOf('shop'), listStates()], ['waits for the recovery of the swarm', ['shop restoring']])
+    assert.deepEqual([stateOf('shop'), await listStates()], ['waits for the recovery of the swarm', ['shop restoring']])
     assert.ok(awaitsRecovery(manager.store.view(), 'shop'))
     await manager.stop()
     manager.start()
     isStagingSlow = false
     await settle()
-    assert.deepEqual([stateOf('shop'), listStates()], ['app:1 on new', ['shop running']])
+    assert.deepEqual([stateOf('shop'), await listStates()], ['app:1 on new', ['shop running']])
     const { index } = manager.store.view()
     await settle()
     assert.equal(manager.store.view().index, index)
@@ -223,7 +240,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     }
     await restoreSwarm()
     await settle()
-    assert.deepEqual([stateOf('late'), listStates()], ['app:1 on new', ['late running']])
+    assert.deepEqual([stateOf('late'), await listStates()], ['app:1 on new', ['late running']])
   })
 
   it('keep the data and code of a worker that returns during the download', async () => {
@@ -247,7 +264,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     await restoreSwarm()
     await bringBack('n2')
     await settle(30_000)
-    assert.deepEqual([stateOf('shop'), listStates()], ['app:1 on n2', ['shop running']])
+    assert.deepEqual([stateOf('shop'), await listStates()], ['app:1 on n2', ['shop running']])
   })
 
   it('say how a paused recovery goes on', async () => {
@@ -257,7 +274,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     await settle()
     await followAdvice(terminalOf(manager, control), stateOf('shop'), 'rules/recovery.ts: node update --availability')
     await settle(30_000)
-    assert.deepEqual(listStates(), ['shop running'])
+    assert.deepEqual(await listStates(), ['shop running'])
   })
 
   it('name the hosts that may still have newer data, but not one that has returned', async () => {
@@ -270,9 +287,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     await restoreSwarm()
     await settle(3_000)
     const findHosts = (): string | undefined =>
-      /If (.*) still exists, it may have newer data of shop_data/.exec(
-        reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks[0]?.Notes.join() ?? '',
-      )?.[1]
+      /If (.*) still exists, it may have newer data of shop_data/.exec(report().Stacks[0]?.Notes.join() ?? '')?.[1]
     assert.equal(findHosts(), 'n1 or n2')
     await bringBack('n2')
     await settle(3_000)
@@ -285,7 +300,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     held = { new: [{ kind: 'kept', id: 'shop_data.old-a', timeMs: manager.clock.nowMs() + 500 }] }
     await restoreSwarm()
     await settle()
-    const [{ State, Waits } = assert.fail()] = reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks
+    const [{ State, Waits } = assert.fail()] = report().Stacks
     assert.equal(State, 'blocked')
     for (const text of [Waits.join(' '), stateOf('shop')])
       assert.match(text, /newest copy .* "skep volume restore shop_data --id shop_data\.old-a --node new"/)
@@ -302,7 +317,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
       [stateOf('blog'), stateOf('shop'), jobs.filter((kind) => kind === 'swap').length],
       ['app:1 on new', 'app:1 on new', 1],
     )
-    const [blog] = reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks
+    const [blog] = report().Stacks
     assert.match(blog?.Notes.join() ?? '', /media is from the backup of stack shop/)
   })
 
@@ -317,10 +332,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
       [stateOf('blog'), stateOf('shop'), jobs.filter((kind) => kind === 'swap').length],
       ['app:1 on new', 'app:1 on new', 1],
     )
-    assert.match(
-      reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks[0]?.Notes.join() ?? '',
-      /from the backup of stack shop/,
-    )
+    assert.match(report().Stacks[0]?.Notes.join() ?? '', /from the backup of stack shop/)
   })
 
   it("wait for another stack's directory that they only read", async () => {
@@ -333,7 +345,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     assert.equal(stateOf('proxy'), 'waits for the recovery of the swarm')
     isStagingSlow = false
     await settle()
-    assert.deepEqual(listStates(), ['blog running', 'proxy running'])
+    assert.deepEqual(await listStates(), ['blog running', 'proxy running'])
   })
 
   it('do not count as running right after a crash', async () => {
@@ -345,10 +357,44 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
       for (const task of tx.tasksByService(serviceOf('shop').id))
         tx.update('task', { ...task, status: { ...task.status, state: TaskState.failed } })
     })
-    await settle(10_000)
-    assert.deepEqual([stateOf('shop'), listStates()], ['app:1 on new', ['shop starting']])
+    await settle(7_000)
+    assert.deepEqual([stateOf('shop'), await listStates()], ['app:1 on new', ['shop starting']])
     await settle(30_000)
-    assert.deepEqual(listStates(), ['shop running'])
+    assert.deepEqual(await listStates(), ['shop running'])
+  })
+
+  it('run only if their sites answer, and one whose site fails or hangs holds up no other', async () => {
+    for (const stack of ['blog', 'shop', 'wiki']) {
+      const port = { name: '', protocol: 'tcp', targetPort: 80, publishedPort: 0, publishMode: 'host' } as const
+      await deploy(stack, {}, { endpoint: { mode: 'vip', ports: [port] } })
+      await backUp(stack)
+    }
+    let isShopBroken = true
+    manager.askSites = async (stack, signal) => {
+      if (stack === 'wiki') await unlessAborted(new Promise(() => undefined), signal)
+      const State = stack === 'shop' && isShopBroken ? 'fails' : 'answers'
+      return [
+        {
+          Kind: 'port',
+          Address: '80/tcp',
+          Service: `${stack as string}_app`,
+          State,
+          Detail: State === 'fails' ? 'status 500' : '',
+        },
+      ]
+    }
+    await restoreSwarm()
+    await settle(50_000)
+    assert.deepEqual(await listStates(), ['blog running', 'shop blocked', 'wiki starting'])
+    const text = describeOutcome(report(), manager.clock.nowMs())
+    assert.match(
+      text,
+      /^blog\n[^]*proof {2}started, and its site answers; no data was checked\n[^]*^shop \(DOES NOT ANSWER\)/m,
+    )
+    assert.match(text, /Its data is back, but app does not answer at port 80\/tcp \(status 500\)\./)
+    isShopBroken = false
+    await settle(11_000)
+    assert.equal((await listStates())[1], 'shop running')
   })
 
   it('do not start, and are not backed up, if their backup cannot be read', async () => {
@@ -358,11 +404,8 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     catalog.failure = unavailable('the repository is damaged')
     await settle(120_000)
     assert.match(stateOf('shop'), /whose restore has failed/)
-    assert.match(
-      reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks[0]?.Waits.join() ?? '',
-      /damaged.*skep backup restore shop/,
-    )
-    assert.deepEqual([listStates(), awaitsRecovery(manager.store.view(), 'shop')], [['shop blocked'], true])
+    assert.match(report().Stacks[0]?.Waits.join() ?? '', /damaged.*skep backup restore shop/)
+    assert.deepEqual([await listStates(), awaitsRecovery(manager.store.view(), 'shop')], [['shop blocked'], true])
   })
 
   it('wait for a directory and a shared volume without a backup, until the user decides', async () => {
@@ -370,7 +413,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     await deployWithDirectory()
     await restoreSwarm()
     await settle()
-    assert.deepEqual(listStates(), ['blog blocked', 'shop blocked'])
+    assert.deepEqual(await listStates(), ['blog blocked', 'shop blocked'])
     const terminal = terminalOf(manager, control)
     for (const stack of ['blog', 'shop'])
       await followAdvice(terminal, stateOf(stack), 'rules/recovery.ts: volume confirm', {
@@ -379,7 +422,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
       })
     await settle(30_000)
     assert.deepEqual(
-      [stateOf('blog'), stateOf('shop'), listStates()],
+      [stateOf('blog'), stateOf('shop'), await listStates()],
       ['app:1 on new', 'app:1 on new', ['blog running', 'shop running']],
     )
   })
@@ -415,9 +458,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     manager.agent.silent.add('new')
     await restoreSwarm()
     await settle()
-    const [arm, big] = reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks.map(
-      ({ State, Waits }) => `${State}: ${Waits.join()}`,
-    )
+    const [arm, big] = report().Stacks.map(({ State, Waits }) => `${State}: ${Waits.join()}`)
     assert.match(arm ?? '', /image of arm_app was built for linux\/arm64/)
     assert.match(big ?? '', /^blocked: .*insufficient/)
   })

@@ -188,7 +188,14 @@ describe('the state of backups', () => {
     })
 
     it('is a problem after a failed test, also if the next one has no room', async () => {
-      const run = { timeMs: manager.clock.nowMs(), durationMs: 93_400, backupTimeMs: 0, copy: 'c', notes: [] }
+      const run = {
+        timeMs: manager.clock.nowMs(),
+        durationMs: 93_400,
+        backupTimeMs: 0,
+        copy: 'c',
+        notes: [],
+        checked: [],
+      }
       const last = {
         ...run,
         outcome: 'failed' as const,

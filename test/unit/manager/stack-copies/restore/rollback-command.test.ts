@@ -28,7 +28,10 @@ describe('skep stack rollback --data', () => {
     const [flags = ''] = /--if-plan \w+/.exec(planned.stdout) ?? []
     const { code, stdout } = await run(flags)
     assert.deepEqual([code, readDisks()], [0, 'monday'])
-    assert.match(stdout, /runs as revision 3.\nTo undo this, run "skep stack rollback shop --data --to 2"/)
+    assert.match(
+      stdout,
+      /runs as revision 3.\nIt started; it has no site, and no data was checked.\nTo undo this, run "skep stack rollback shop --data --to 2"/,
+    )
     assert.doesNotMatch(stdout, /backup/)
     assert.match((await run(flags)).stderr, /a rollback with data already/)
     assert.match((await run(`${flags} --to 1`)).stderr, /no longer plan/)
