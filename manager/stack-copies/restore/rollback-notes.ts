@@ -12,6 +12,7 @@ import { objectsAt } from '../../stacks/rules/stack-entries.js'
 import type { ReadTx } from '../../store/store.js'
 import { revisionOfSnapshot } from '../rules/snapshot-choice.js'
 import { listSnapshotData } from '../rules/snapshot-contents.js'
+import { judgeReach, listSavedMountSources } from '../rules/snapshot-reach.js'
 
 const reasons = { ...leftOutReasons, 'opted-out': 'its snapshots are turned off', unused: 'no task had used it' }
 
@@ -38,6 +39,12 @@ export function describeStayingData(tx: ReadTx, { stack, objects, data, leftOut 
     .filter((name) => !known.some(({ source }) => source === name))
     .map((name) => `${name} stays as it is, because it is not in the snapshot`)
   return [...new Set(explained), ...limited([...new Set(others)], 'volumes stay')]
+}
+
+/** A user who wants a migration undone has to hear that before the later uploads are dropped. */
+export function describeOutsideDatabase(description: StackDescription): string[] {
+  const reach = judgeReach(description.objects.services, new Set(), listSavedMountSources(description))
+  return reach === 'elsewhere' ? ['the database stays as it is, because it is outside the stack'] : []
 }
 
 function listWrittenSources(spec: ServiceSpec): string[] {

@@ -19,7 +19,7 @@ import { findSnapshotOf } from './from-snapshot.js'
 import { listMissingImages } from './missing-images.js'
 import { checkMayRestore, checkRestoreTurn, checkRights, checkStandaloneUsers } from './obstacles.js'
 import { planRestore } from './plan.js'
-import { describeOtherImages, describeStayingData } from './rollback-notes.js'
+import { describeOtherImages, describeOutsideDatabase, describeStayingData } from './rollback-notes.js'
 
 const planTimeoutMs = 60_000
 
@@ -55,6 +55,7 @@ export async function planDataRollback(
     ...(revision === 0 ? describeDefaultChoice(view, snapshot) : []),
     ...(snapshot.description.failures ?? []),
     ...describeStayingData(view, snapshot.description),
+    ...describeOutsideDatabase(snapshot.description),
     ...describeOtherImages(view, snapshot),
     ...planned.notes,
     ...[...(await findOutsideWriters(deps, services)).values()].flat(),

@@ -101,6 +101,8 @@ describe('the verdict on going back', function () {
         assert.equal(text.includes('The database is outside the stack'), 'DATABASE_URL' in environment)
         assert.doesNotMatch(text, /--data|secret/)
       }
+      const plan = await swarm.skep('stack rollback --data --plan shop', 2)
+      assert.equal(plan.includes('the database stays as it is, because it is outside'), 'DATABASE_URL' in environment)
     })
 
   it('names a failed migration and its snapshot although the site answers', async () => {
