@@ -54,12 +54,12 @@ async function meet(shop: Shop, { operation, activity }: Pair): Promise<void> {
   const find = () => listActivities(shop.view, { stack }, [activity])[0]
 
   const held = await activities[activity].begin(shop)
-  let progress: Progress | undefined
   const seen = { activity: false, operation: false }
-  shop.onEvent = () => {
+  const watch = (progress?: Progress) => (): void => {
     seen.activity ||= held.hasSucceeded()
     seen.operation ||= progress?.hasSucceeded() === true
   }
+  shop.onEvent = watch()
   await shop.until(`the ${activity} has begun`, () => find() !== undefined)
   seen.activity = false
   const changesLeaderFirst = !scene.needsNewLeader && cluster.rng.below(2) === 0
@@ -69,7 +69,8 @@ async function meet(shop: Shop, { operation, activity }: Pair): Promise<void> {
 
   cluster.log.add(`asks for the ${operation}`)
   let refusal: string | undefined
-  progress = await scene.start(shop).catch((thrown: unknown) => void (refusal = messageOf(thrown)))
+  const progress = await scene.start(shop).catch((thrown: unknown) => void (refusal = messageOf(thrown)))
+  shop.onEvent = watch(progress)
   const isImpossible = scene.impossibleDuring?.includes(activity) === true
   const isRefused = cell.action === 'refuse' || whole.action === 'refuse'
   if (isImpossible ? refusal === undefined : isRefused ? !refusal?.includes(explainActivity(running)) : refusal)

@@ -60,7 +60,7 @@ export class Shop {
 
   /** The host that has the volume, and the other worker. */
   get workers(): [SimHost, SimHost] {
-    const [{ nodeId = '' } = {}] = this.view.list('volumeLocation').filter((one) => one.volume === volume)
+    const nodeId = this.view.list('volumeLocation').find((one) => one.volume === volume)?.nodeId
     const workers = this.cluster.hosts.filter(({ role }) => role === 'worker')
     return workers.toSorted((a, b) => Number(b.name === nodeId) - Number(a.name === nodeId)) as [SimHost, SimHost]
   }
