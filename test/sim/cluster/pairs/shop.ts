@@ -241,7 +241,11 @@ export class Shop {
     const placement = { constraints: ['node.role==worker'], preferences: [], maxReplicas: 0, platforms: [] }
     const isFollowed = name !== 'db' && this.needs.includes('images')
     return serviceSpec(`shop_${name}`, {
-      labels: isFollowed ? { [followLabel]: 'deploy @every 1m' } : {},
+      labels: {
+        ...(isFollowed && { [followLabel]: 'deploy @every 1m' }),
+        // A stack that expires has no backups by default.
+        ...(this.needs.includes('lifetime') && { 'skep.backup': '0 3 * * *' }),
+      },
       task: taskSpec({ container, placement }),
       update: { ...defaultUpdateConfig, monitorNs: 5e8 },
     })
