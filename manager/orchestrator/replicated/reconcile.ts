@@ -1,4 +1,6 @@
 import { assert } from '#base/assert.js'
+import { hasActivity } from '#model/services/activity.js'
+import { autoscaleOf } from '#model/services/autoscale.js'
 import { isCanaryTask } from '#model/services/canary.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
@@ -6,7 +8,9 @@ import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { UpdateOrder, type Service } from '#model/service.js'
 import { stopsFirstToRestart } from '#model/services/restarts.js'
 import { clusterOf } from '#model/services/service-cluster.js'
+import { maySleep } from '#model/services/sleep.js'
 import { isPrimary } from '#model/services/traffic.js'
+import { fallbackOf } from '#model/services/worked.js'
 import { labelOf } from '#model/services/spread-preference.js'
 import { TaskState } from '#model/task-state.js'
 import { chooseFreeSlots } from '../../data/rules/slot-order.js'
@@ -56,9 +60,10 @@ export function reconcileReplicated(view: ServiceView): Plan {
   if (isCluster) surplus.reverse().sort((a, b) => Number(a.tasks.some(isPrimary)) - Number(b.tasks.some(isPrimary)))
   for (const { all } of surplus) remove(all, `scaled down to ${replicas}`, steps)
   const filled = new Set<number>()
-  if (live.length < replicas) {
+  const missing = countStartable(service, replicas) - live.length
+  if (missing > 0) {
     const taken = new Set(live.map(({ slot }) => slot))
-    for (const slot of chooseFreeSlots(view.slotsWithDefaultVolumes?.() ?? [], taken, replicas - live.length)) {
+    for (const slot of chooseFreeSlots(view.slotsWithDefaultVolumes?.() ?? [], taken, missing)) {
       filled.add(slot)
       steps.push({ kind: 'create', place: { slot }, cause: `slot ${slot} of ${replicas} is empty` })
     }
@@ -74,6 +79,17 @@ export function reconcileReplicated(view: ServiceView): Plan {
     if (rest.length > 0) update.push({ key: String(slot), tasks: endOverlap(view, rest, steps) })
   }
   return { steps, update }
+}
+
+/**
+ * The replicas that a held version of `skep deploy` adds wait for it, as under Compose. The version before would start in
+ * them only to be replaced, and would have set up their volumes by then. Replicas that the load asks for cannot wait.
+ */
+function countStartable(service: Service, replicas: number): number {
+  const { spec, canary } = service
+  const waits = spec.defaults && !canary && !hasActivity(service, 'failed') && !autoscaleOf(spec) && !maySleep(spec)
+  const before = waits ? fallbackOf(service)?.spec.mode : undefined
+  return before?.kind === 'replicated' ? Math.min(replicas, before.replicas) : replicas
 }
 
 /** Removes the slot with all of its history. */

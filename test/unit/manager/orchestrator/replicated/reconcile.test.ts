@@ -47,6 +47,28 @@ describe('reconciling a replicated service', () => {
     ])
   })
 
+  it('starts the replicas that a held version of skep deploy adds only with that version', () => {
+    const stepsWith = (changes: Partial<Service>, defaults: object | undefined): string[] => {
+      const given = view(3, [parse('t1 slot1 n1 running>running')])
+      const { spec } = given.service
+      given.service = {
+        ...given.service,
+        spec: { ...spec, defaults },
+        specVersion: 2,
+        previousSpec: { ...spec, mode: { kind: 'replicated', replicas: 2 } },
+        previousSpecVersion: 1,
+        worked: { current: false, previous: true },
+        startOrder: { readyVersion: 1, waitsFor: '', followed: {}, awaitsSnapshot: true },
+        ...changes,
+      } as Service
+      return reconcileReplicated(given).steps.map((step) => describeStep(step).split(':')[0] ?? '')
+    }
+    const both = ['create on slot 2', 'create on slot 3']
+    assert.deepEqual(stepsWith({}, {}), ['create on slot 2'])
+    assert.deepEqual(stepsWith({ startOrder: { readyVersion: 2, waitsFor: '', followed: {} } }, {}), both)
+    assert.deepEqual(stepsWith({}, undefined), both)
+  })
+
   it('scales down on the node with the most tasks, then in the highest slot', () => {
     assert.deepEqual(
       steps(
