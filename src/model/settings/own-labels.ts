@@ -20,6 +20,7 @@ import { awaitedLabel } from '../services/sleep.js'
 import { projectPathsLabel, replacedPathLabel } from '../stacks/project-paths.js'
 import { sealedPortsLabel, sealedRoutesLabel } from '../stacks/sealed-sites.js'
 import { buildInputsLabel } from '../stacks/stack-source.js'
+import { hostnameLabel } from '../services/replica-hostname.js'
 import { inheritedPathLabel } from '../stacks/takeover.js'
 
 /** The labels of the job that runs a service's `pre_start`. */
@@ -84,6 +85,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
     'keeps an anonymous volume of this service during a [migration](migration.md)',
   ),
   own(awaitedLabel, 'container', '0.2.0', 'marks a task that requests may be waiting for'),
+  own(hostnameLabel, 'container', '0.6.0', 'the host name that its replica keeps from task to task'),
   own(backedUpWithLabel, 'volume', '0.2.0', 'the other volumes in its last backup'),
   own(backupSeriesLabel, 'volume', '0.2.0', 'distinguishes its backups from those of other volumes with the same name'),
   own(
