@@ -1,4 +1,4 @@
-import { hostnameLabel } from '#model/services/replica-hostname.js'
+import { hostnameLabel } from '#model/settings/own-labels.js'
 import type { Container } from './container.js'
 import type { ContainerStore } from './container-store.js'
 

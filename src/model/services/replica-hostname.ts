@@ -13,9 +13,6 @@ const digestLength = 8
 /** Without a host name, a container has so many characters of its id as one. */
 export const shortIdLength = 12
 
-/** On the container of such a replica, with its host name. */
-export const hostnameLabel = 'skep.task.hostname'
-
 /** The host names that replicas have brought from elsewhere, by `replicaKey`. */
 export type KeptHostnames = Record<string, string>
 

@@ -20,7 +20,6 @@ import { awaitedLabel } from '../services/sleep.js'
 import { projectPathsLabel, replacedPathLabel } from '../stacks/project-paths.js'
 import { sealedPortsLabel, sealedRoutesLabel } from '../stacks/sealed-sites.js'
 import { buildInputsLabel } from '../stacks/stack-source.js'
-import { hostnameLabel } from '../services/replica-hostname.js'
 import { inheritedPathLabel } from '../stacks/takeover.js'
 
 /** The labels of the job that runs a service's `pre_start`. */
@@ -32,6 +31,9 @@ export const PreStartLabel = {
 
 /** On a migration that a deployment or rollback has removed from its stack. The service goes when its run has ended. */
 export const removedMigrationLabel = 'skep.removed-migration'
+
+/** On the container of a replica that keeps its host name, with that name. */
+export const hostnameLabel = 'skep.task.hostname'
 
 /** The id of the service whose `pre_start` a job runs. Undefined for other services. */
 export function preStartOwnerOf({ spec }: Pick<Service, 'spec'>): string | undefined {
