@@ -12,6 +12,7 @@ import type { Context } from '../../context.js'
 import { errorText } from '../../errors.js'
 import { readUnlockKey } from '../../hosts/one-at-a-time.js'
 import { escapeInLines } from '../../terminal-text.js'
+import { warnOfUnreachableSites } from '../../unreachable-sites.js'
 import { waitUntil } from '../../wait-until.js'
 import { judgeForOldLeader } from '../deploy/without-judge.js'
 import { describeRestoredState } from './backup.js'
@@ -43,14 +44,14 @@ export async function recoverSwarm(
       AdvertiseAddr: request.advertiseAddr,
       DataPathAddr: request.dataPathAddr,
     }
-    return followRecovery(context, await initOnHost(context, url, addresses, packagePaths, start))
+    return followRecovery(context, await initOnHost(context, url, addresses, packagePaths, start), url)
   }
   const { api, stdout, stderr } = context
   await start(api, request.advertiseAddr)
   const [info, unlockKey] = await Promise.all([api.system.info(), readUnlockKey(api)])
   stdout.write(portsNotice(info) + (unlockKey === undefined ? '' : unlockKeyText(unlockKey)))
   stderr.write(portsWarning(info))
-  return followRecovery(context, api)
+  return followRecovery(context, api, context.host)
 }
 
 /** Has the daemon restore the swarm's state. The rest goes on without the command. */
@@ -66,7 +67,7 @@ async function startRecovery(
 }
 
 /** Shows the progress, and then the outcome. Returns the exit code. */
-async function followRecovery(context: Context, api: EngineApi): Promise<number> {
+async function followRecovery(context: Context, api: EngineApi, host: string): Promise<number> {
   const report = await waitForStacks(context, api)
   if (report.IsPaused) {
     context.stdout.write(
@@ -79,6 +80,8 @@ async function followRecovery(context: Context, api: EngineApi): Promise<number>
     Stacks: await Promise.all(report.Stacks.map((one) => withSites(context, api, report, one))),
   }
   context.stdout.write(escapeInLines(describeOutcome(whole, context.clock.nowMs())))
+  const { network, signal, stderr } = context
+  await warnOfUnreachableSites({ api, host, network, signal, stderr })
   return isRecovered(whole) ? 0 : 1
 }
 
