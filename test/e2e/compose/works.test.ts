@@ -1,0 +1,149 @@
+import { strict as assert } from 'node:assert'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Lab } from '../../lab/lab.js'
+import type { Outcome } from '../../lab/lab-host.js'
+import { initSwarm, printLogs, running, startLab } from '../../lab/swarm.js'
+import { eventually } from '../../support/eventually.js'
+import { busyboxArchive } from '../../support/images/busybox-image.js'
+import { faults, images, type Version } from './works/application.js'
+import { operations, type Operation, type Result } from './works/operations.js'
+import { Trial, type Views } from './works/trial.js'
+
+const stackOf = (title: string): string => title.replaceAll(' ', '-')
+
+/** Gives each `describe` a swarm of one host. Further hosts have a daemon, and wait outside. */
+function useLab(hosts = 1): () => Lab {
+  let lab: Lab
+  before(async () => {
+    lab = await startLab(hosts)
+    const archive = join(lab.folder, 'application.tar')
+    writeFileSync(archive, await busyboxArchive(images))
+    await Promise.all(lab.hosts.map((host) => host.skep('load', '-q', '-i', archive)))
+    await initSwarm(lab.host(1))
+  })
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await printLogs(lab, 5)
+  })
+  after(() => lab?.close())
+  return () => lab
+}
+
+/** Starts all rows at once, because they mostly wait. Each test then awaits its own. */
+function startAll<T>(titles: readonly string[], start: (title: string) => Promise<T>): Map<string, Promise<T>> {
+  const started = new Map(titles.map((title) => [title, start(title)]))
+  for (const one of started.values()) one.catch(() => undefined)
+  return started
+}
+
+function describeAll(command: Outcome, { visitor, status, history }: Views): string {
+  return [
+    `The command exited with ${command.code}:\n${command.stdout}${command.stderr}`,
+    `A visitor gets: ${visitor}`,
+    `status exits with ${status.code}: ${JSON.stringify([status.report.Stacks[0]?.Sites, status.report.Findings])}`,
+    ...history.map(({ Number, Cause, Outcome, Message }) => `revision ${Number}, ${Cause}: ${Outcome} ${Message}`),
+  ].join('\n')
+}
+
+/** The lab's hosts share this machine, whose load and disk are no part of the test. */
+function listProblems({ status }: Views, { losesHost }: Operation): string[] {
+  return status.report.Findings.filter(({ Level, Hostname }) => Level === 'problem' && !Hostname)
+    .filter(({ Subject }) => !losesHost || (Subject?.Kind !== 'node' && Subject?.Kind !== 'volume'))
+    .map(({ Message }) => Message)
+}
+
+describe('what skep says of an operation, and what a visitor gets', function () {
+  this.timeout(1_200_000)
+
+  for (const [name, operation] of Object.entries(operations))
+    describe(`${name}:`, () => {
+      const cleanUps: Disposable[] = []
+      let results = new Map<string, Promise<Result>>()
+      after(async () => {
+        await Promise.allSettled(results.values())
+        for (const one of cleanUps) one[Symbol.dispose]()
+      })
+      const getLab = useLab(operation.hosts)
+
+      before(async () => {
+        const rows = faults.map((fault) => ({ fault, trial: new Trial(getLab(), stackOf(fault)) }))
+        const operate = await operation.begin(getLab(), rows, cleanUps)
+        results = startAll(faults, (fault) => operate(rows.find((row) => row.fault === fault) ?? assert.fail()))
+      })
+
+      for (const fault of faults)
+        it(`agree on an application that ${fault}`, async () => {
+          const result = await (results.get(fault) ?? assert.fail())
+          const { command, visitor, status, history } = result
+          const { sparesVisitors } = operation
+          const story = describeAll(command, result)
+          const works = fault === 'works'
+          const isServed =
+            works || sparesVisitors === 'always' || (sparesVisitors === 'maybe' && visitor.startsWith('200'))
+          if (isServed) assert.equal(visitor, `200 version ${works ? operation.version : 1}`, story)
+          else assert.doesNotMatch(visitor, /^200/, story)
+
+          assert.equal(command.code, works && !operation.sharesCommand ? 0 : 1, story)
+          if (operation.sharesCommand) assert.equal(command.stdout.split('\n').includes(stackOf(fault)), works, story)
+          assert.equal(result.isRecordedAsWorking, works, story)
+          if (!operation.leavesHistory) assert.equal(history.at(-1)?.Outcome === 'completed', isServed, story)
+          const states = status.report.Stacks.flatMap(({ Sites }) => Sites.map(({ State }) => State))
+          assert.deepEqual(states, [isServed ? 'answers' : 'fails'], story)
+          if (works) assert.deepEqual(listProblems(result, operation), [], story)
+          if (!isServed) assert.ok(status.code === 1 && listProblems(result, operation).length > 0, story)
+        })
+    })
+
+  describe('an unusual site:', () => {
+    /** Asserts the exit code, the verdict and the visitor's page after a command. */
+    async function expect(trial: Trial, step: Promise<Outcome>, expected: string): Promise<void> {
+      const command = await step
+      const views = await trial.look()
+      const found = `exit ${command.code}, ${views.history.at(-1)?.Outcome}, ${views.visitor}`
+      assert.equal(found, expected, describeAll(command, views))
+    }
+    const rollBack = (trial: Trial, ...flags: string[]): Promise<Outcome> =>
+      trial.run('stack', 'rollback', '--yes', ...flags, trial.stack)
+    const goThereAndBack =
+      (version: Omit<Version, 'number'>, pageOf: (number: number) => string) =>
+      async (trial: Trial): Promise<void> => {
+        for (const number of [1, 2])
+          await expect(trial, trial.deploy({ ...version, number }), `exit 0, completed, ${pageOf(number)}`)
+        await expect(trial, rollBack(trial), `exit 0, completed, ${pageOf(1)}`)
+      }
+
+    const stories: Record<string, (trial: Trial) => Promise<void>> = {
+      'answers 401': goThereAndBack({ fault: '401' }, (number) => `401 version ${number}`),
+      'answers 404': goThereAndBack({ fault: '404' }, (number) => `404 version ${number}`),
+      'is private': goThereAndBack({ routeOptions: 'allow=192.0.2.0/24' }, () => '403 from the proxy'),
+      async sleeps(trial) {
+        const web = { 'x-autoscale': 'min=0,idle=5s' }
+        const countTasks = async (): Promise<number> => (await running(trial.manager, `${trial.stack}_web`)).length
+        await trial.prepare(trial.deploy({ number: 1, web }))
+        await eventually('the service sleeps', async () => (await countTasks()) === 0, { timeoutMs: 60_000 })
+        await expect(trial, trial.deploy({ number: 2, web }), 'exit 0, completed, 200 version 2')
+      },
+      async 'shows a maintenance page'(trial) {
+        await trial.prepare(trial.deploy({ number: 1 }))
+        await trial.prepare(trial.run('stack', 'maintenance', 'on', trial.stack))
+        await expect(trial, trial.deploy({ number: 2 }), 'exit 2, completed, 503 from the proxy')
+        await expect(trial, trial.run('stack', 'maintenance', 'off', trial.stack), 'exit 0, completed, 200 version 2')
+      },
+      async 'was broken before'(trial) {
+        await expect(trial, trial.deploy({ number: 1, fault: 'answers 500' }), 'exit 1, failed, 500 version 1')
+        await expect(trial, trial.deploy({ number: 2, fault: 'answers 500' }), 'exit 1, failed, 500 version 2')
+        await expect(trial, rollBack(trial), 'exit 1, failed, 500 version 1')
+        await expect(trial, trial.deploy({ number: 3 }), 'exit 0, completed, 200 version 3')
+      },
+    }
+    let ends = new Map<string, Promise<void>>()
+    after(() => Promise.allSettled(ends.values()))
+    const getLab = useLab()
+
+    before(() => {
+      ends = startAll(Object.keys(stories), async (title) => stories[title]?.(new Trial(getLab(), stackOf(title))))
+    })
+
+    for (const title of Object.keys(stories)) it(`can be deployed although it ${title}`, () => ends.get(title))
+  })
+})
