@@ -8,7 +8,7 @@ import type { RevisionChange, RevisionDetails, StackDetails } from '#model/stack
 import { decidesCommit, type StoredRevision } from '#model/stacks/stack-record.js'
 import { expiryOf } from './lifetime.js'
 import { memberKinds, membersOf, stackOf, type MemberKind } from './rules/members.js'
-import { describeWait } from './judge.js'
+import { describeWait, findStartLimitMs } from './judge.js'
 import { judgeAtAGlance, withVerdict } from './revision-verdict.js'
 import { foundRevision, obstacleToHistory } from './record.js'
 import { lastGoodRevision } from './retention.js'
@@ -56,7 +56,9 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     const judged = tx.get('stack', name) ? open : withVerdict(last, verdict, nowMs, [])
     const sites = last.findings ? sitesOf(last.findings) : []
     const awaited = sites.find(({ State, Cause }) => State === 'fails' || State === 'pending' || Cause)
-    const message = awaited ? describeWait(name, awaited) : verdict.message
+    const message = awaited
+      ? describeWait(name, awaited, findStartLimitMs(tx, name, sites, last.faultsBefore))
+      : verdict.message
     revisions[revisions.length - 1] = judged.outcome === 'running' ? { ...judged, message } : judged
   }
   const changes = changesByRevision(tx, name)

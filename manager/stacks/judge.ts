@@ -3,7 +3,7 @@ import { delay } from '#base/clock.js'
 import { notFound } from '#base/errors.js'
 import { withoutOutput, type Failure } from '#model/monitoring/failure.js'
 import { revisionMessage } from '#model/monitoring/failure-message.js'
-import { siteName, type Site } from '#model/monitoring/site.js'
+import { isStartingStatus, siteName, type Site } from '#model/monitoring/site.js'
 import { NodeState } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { verdictLengthMax } from '#model/services/rollout-record.js'
@@ -23,6 +23,7 @@ import { originOfDownService, originOfFailingSite } from './fault-origin.js'
 import { judgeUnchangedServices, type ServicesVerdict } from './outcome.js'
 import { hasDefaults } from './rules/defaults.js'
 import { membersOf } from './rules/members.js'
+import { startLimitMsOf } from './rules/start-limit.js'
 import { lagMaxMs, SiteWatch, type SiteWatchDeps } from './site-watch.js'
 import { LeaderWatch, type Watch } from './watch.js'
 import { runSteps } from '../store/steps.js'
@@ -90,7 +91,11 @@ export function judge(tx: ReadTx, verdict: ServicesVerdict, look: Look): Judgeme
     sites.filter(({ Service }) => !faults.some(({ name }) => name === Service)),
     look,
   )
-  if (awaited && !isLate) return { outcome: 'running', message: describeWait(look.stack, awaited), isUp, findings }
+  if (awaited) {
+    const limitMs = Math.max(look.patienceMs, findStartLimitMs(tx, look.stack, failing, before))
+    if (!watch.hasHeld(`sites ${look.revision}`, limitMs))
+      return { outcome: 'running', message: describeWait(look.stack, awaited, limitMs), isUp, findings }
+  }
   // A service that has lost its node takes the sites that need it along.
   const isOutside = faults.some(({ origin }) => origin === 'outside')
   const all = [
@@ -142,13 +147,29 @@ function weighSites(
   }
 }
 
+/**
+ * A web server in front of a program that still migrates its data is ready at once, and answers 502. If that is all that a
+ * deployment has broken, it is a slow start, and gets the time of one. A rollback would interrupt the migration.
+ */
+export function findStartLimitMs(
+  tx: ReadTx,
+  stack: string,
+  sites: readonly Site[],
+  before: FaultsBefore | undefined,
+): number {
+  const brought = sites.filter((site) => site.State === 'fails' && !originOfFailingSite(before, site))
+  if (!hasDefaults(tx, stack) || !brought.every(({ Status }) => isStartingStatus(Status))) return 0
+  const services = brought.flatMap(({ Service }) => tx.byName('service', Service) ?? [])
+  return Math.max(0, ...services.map((service) => startLimitMsOf(tx, service)))
+}
+
 function failureOfSite(stack: string, site: Site): Failure {
   return { kind: 'site-fails', service: shortName(stack, site.Service), name: siteName(site), detail: site.Detail }
 }
 
-export function describeWait(stack: string, site: Site): string {
+export function describeWait(stack: string, site: Site, limitMs: number): string {
   const why = site.Detail && ` (${site.Detail})`
-  return `${shortName(stack, site.Service)}: waits up to ${sitesMaxMs / 1000} s for ${siteName(site)} to answer${why}`
+  return `${shortName(stack, site.Service)}: waits up to ${Math.max(sitesMaxMs, limitMs) / 1000} s for ${siteName(site)} to answer${why}`
 }
 
 /** The proof of a revision that has completed. A leader of 0.5.0 has judged only the tasks. */

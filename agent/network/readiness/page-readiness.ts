@@ -1,14 +1,12 @@
 import { delay, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
-import { isServerError } from '#model/monitoring/site.js'
+import { isServerError, isStartingStatus } from '#model/monitoring/site.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
 import type { AnsweredPages, Task } from '#model/task.js'
 import { patience } from './awaited-port.js'
 import { askPage, type Page } from './pages.js'
 import { explainAfterMs, lateAfterMs, laterLooksMs, type PortReadinessDeps, type PortWait } from './port-readiness.js'
 
-/** A program that still starts, or a web server in front of it, answers with these. It gets as long as for its port. */
-const startingStatuses = new Set([502, 503, 504])
 /** This is enough for a database to restart beside the task. */
 const errorsMaxMs = 20_000
 /** Each request may write a stack trace to the log, so they soon become rare. */
@@ -43,7 +41,7 @@ export async function waitForPages(
     const failing = asked.find(({ name }) => isServerError(statuses.get(name)))
     if (!failing) return { names: before.names.filter(hasAnswered) }
     const status = statuses.get(failing.name) ?? 0
-    const limitMs = startingStatuses.has(status) ? lateAfterMs(task, patience.update) : errorsMaxMs
+    const limitMs = isStartingStatus(status) ? lateAfterMs(task, patience.update) : errorsMaxMs
     const waitedMs = clock.monotonicMs() - startMs
     if (waitedMs >= limitMs)
       onProblem(

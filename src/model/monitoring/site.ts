@@ -60,6 +60,10 @@ export interface WebRequest {
 export const isServerError = (status: number | undefined): boolean =>
   status !== undefined && status >= 500 && status !== 501
 
+/** A program that still starts, or a web server in front of it, answers with these. */
+export const isStartingStatus = (status: number | undefined): boolean =>
+  status === 502 || status === 503 || status === 504
+
 /** The outcome of a connection, and of its request if it had one. `accepted` means that it was opened, and no HTTP came back. */
 export interface PortReply {
   result: 'answered' | 'accepted' | 'refused' | 'silent'

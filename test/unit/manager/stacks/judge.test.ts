@@ -6,6 +6,7 @@ import type { ServiceSpec } from '#model/service.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import type { StoredRevision } from '#model/stacks/stack-record.js'
 import { TaskState } from '#model/task-state.js'
+import { volumeMount } from '../data/paths-fixture.js'
 import { member, request, startShop } from './fixture.js'
 
 const answers: SiteVerdict = { State: 'answers', Status: 200, Detail: '' }
@@ -93,6 +94,19 @@ describe('the judge', () => {
     await shop.begin({ services: [web('web:500')] })
     await shop.pass(7)
     release()
+    await shop.finish()
+    assert.equal(shop.outcomes()?.[2], '3 deploy failed')
+  })
+
+  it('gives a site that answers 502 the ten minutes of a slow start, if the stack has data', async () => {
+    await using shop = await startSite()
+    const db = member('db', 'db:1', {}, { mounts: [volumeMount('shop_rows')] })
+    await shop.deploy(web('web:1'), db)
+    await shop.begin({ services: [worker('worker:2')] })
+    shop.site.answer = () => ({ State: 'fails', Status: 502, Detail: 'status 502' })
+    await shop.manager.pass(500_000, 10_000)
+    const open = (await shop.control.getRevision('shop', 3)).revision
+    assert.equal(open.message, 'web: waits up to 600 s for https://shop.test to answer (status 502)')
     await shop.finish()
     assert.equal(shop.outcomes()?.[2], '3 deploy failed')
   })
