@@ -152,6 +152,7 @@ describe('the verdict on going back', function () {
     await giveDefaults()
     for (const image of ['web:1', 'web:2']) await deploy({ web: { image, ...uploads } })
     swarm.failing.add('web:1')
+    swarm.daemon.manager.agent.failure = { err: 'task: non-zero exit (3)', failure: { kind: 'exited', exitCode: 3 } }
     const report = await swarm.skep('stack rollback --yes shop', 1)
     assert.match(report, /The data in shop_uploads did not go back\.\n.*"skep stack rollback shop --data --to 1"/)
   })
