@@ -3,9 +3,9 @@ import { warnOfHeldPorts } from '#manager/control/held-ports.js'
 import type { Actor } from '#model/access/actor.js'
 import type { PortHolder } from '#model/hosts/port-holder.js'
 import { httpConfig } from '#model/http/http-settings.js'
-import type { NodeDescription } from '#model/node.js'
+import { NodeState, type NodeDescription } from '#model/node.js'
 import { questions } from '#model/questions/questions.js'
-import { currentRelease, oldestRelease } from '#model/release.js'
+import { currentRelease } from '#model/release.js'
 import type { ServiceSpec } from '#model/service.js'
 import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
 import { createTestStore } from '#test/support/cluster/memory-cluster.js'
@@ -26,12 +26,12 @@ const publishing = (publishedPort: number): ServiceSpec =>
     },
   })
 
-/** Both nodes would say that Caddy has 80 and 443, but one is too old to be asked. */
+/** Both nodes would say that Caddy has 80 and 443, but one is down. */
 async function warningsOf(spec: ServiceSpec, actor?: Actor): Promise<string[]> {
   const { store, clock, ids } = createTestStore()
-  const description = (hostname: string, engineVersion: string): NodeDescription => ({
+  const description = (hostname: string): NodeDescription => ({
     hostname,
-    engineVersion,
+    engineVersion: currentRelease,
     platform: { os: 'linux', architecture: 'x86_64' },
     resources: { nanoCpus: 0, memoryBytes: 0, generic: [] },
     engineLabels: {},
@@ -40,8 +40,9 @@ async function warningsOf(spec: ServiceSpec, actor?: Actor): Promise<string[]> {
   await store.update((tx) => {
     const http = { ...httpConfig.zero(), trustedProxies: ['192.0.2.0/24'] }
     tx.create('cluster', cluster('cluster', { spec: { ...cluster().spec, http } }))
-    tx.create('node', node('n1', { description: description('h1', currentRelease) }))
-    tx.create('node', node('n2', { description: description('h2', oldestRelease) }))
+    tx.create('node', node('n1', { description: description('h1') }))
+    const second = node('n2', { description: description('h2') })
+    tx.create('node', { ...second, status: { ...second.status, state: NodeState.down } })
   })
   const askNode = nodesAnswering(questions.portHolders, (_, { claims }) =>
     claims.flatMap((claim) => ([80, 443].includes(claim.port) ? { claim, holder: caddy } : [])),
