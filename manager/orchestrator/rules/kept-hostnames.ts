@@ -29,10 +29,9 @@ export function withHostnames<T extends Named>(service: T, names: KeptHostnames)
 
 /** Stores the names, unless the service has them already. */
 export function keepHostnames(tx: WriteTx, service: Service, names: KeptHostnames): Service {
-  const next = withHostnames(service, names)
-  if (deepEqual(next.hostnames, service.hostnames)) return service
-  tx.update('service', next)
-  return tx.get('service', service.id) ?? next
+  if (deepEqual(withHostnames(service, names).hostnames, service.hostnames)) return service
+  tx.update('service', withHostnames(service, names))
+  return tx.get('service', service.id) ?? service
 }
 
 /** Call it when a task is created or deleted. Records the name with which its replica has last run. */

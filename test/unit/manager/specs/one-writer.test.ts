@@ -6,10 +6,17 @@ const root = resolve(import.meta.dirname, '../../../..')
 const writer = 'manager/specs/write-spec.ts'
 /** The last step of a directory's move swaps a mount and makes no version. Its layer may not import the writer. */
 const mountSwap = 'manager/specs/rules/replace-task-specs.ts'
+/** A volume without a name gets one where it is. A new version would replace the tasks, and restart the upgraded stack. */
+const adoption = 'manager/specs/defaults/adopt-volumes.ts'
 const specField = /[{,]\s*(?:spec|previousSpec|specVersion|previousSpecVersion|rollbackVersion)\s*[:,}]/
 
 /** Arguments that are no object literal, so that this test cannot see into them. Each was read: it keeps the spec. */
-const readByHand = ['rest', 'service', 'withSchedule(tx, service, service, this.deps.clock.nowMs())']
+const readByHand = [
+  'rest',
+  'service',
+  'withHostnames(service, names)',
+  'withSchedule(tx, service, service, this.deps.clock.nowMs())',
+]
 
 /** The text from `start` to the parenthesis that closes the call, without what is nested in an object's own fields. */
 function argumentAt(text: string, start: number): string {
@@ -35,7 +42,7 @@ function writesOfSpecs(text: string): string[] {
 }
 
 describe('the specs of services', () => {
-  it('are written in one file only, but for the mount that a move swaps', () => {
+  it('are written in one file only, but for the mount that a move swaps and the name that a volume gets', () => {
     const files = ['manager', 'src', 'agent'].flatMap((folder) =>
       readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),
     )
@@ -44,11 +51,11 @@ describe('the specs of services', () => {
       .map((file) => ({ file, writes: writesOfSpecs(readFileSync(join(root, file), 'utf8')) }))
       .filter(({ writes }) => writes.length > 0)
     assert.deepEqual(
-      writers.filter(({ file }) => file !== writer && file !== mountSwap),
+      writers.filter(({ file }) => ![writer, mountSwap, adoption].includes(file)),
       [],
       `call writeSpec of ${writer} instead`,
     )
-    assert.equal(writers.length, 2)
+    assert.equal(writers.length, 3)
   })
 
   it('would show another writer', () => {
