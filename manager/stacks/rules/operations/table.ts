@@ -61,7 +61,7 @@ const mixedData = refuse('The nodes may have data of different moments.')
 const deployment: Row = {
   download: refuse('The restore would replace the new version, and all that it has written.'),
   ...duringSwap(mixedData),
-  'head-start': supersede('The data is in place. The members that are held back still wait for the others.'),
+  'head-start': supersede('The data is in place. The late members still wait for the others.'),
   'half-restored': mixedData,
   recovery: queue(
     'No task starts before its data is back. A backup then replaces the services, unless its restore fails.',
