@@ -12,6 +12,7 @@ import { batch } from '../../store/batch.js'
 import type { Steps } from '../../store/steps.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { stopsForMove } from '../rules/moving-volumes.js'
 import {
   boundVolumes,
   hasStarted,
@@ -131,7 +132,8 @@ function recordUse(tx: WriteTx, service: Service, { name: volume, readOnly }: Lo
   const isLeftByMove = tx
     .movesOfVolume(volume)
     .some((move) => move.sourceId === task.nodeId && move.targetId === own?.nodeId)
-  if (isLeftByMove && !isRunningOrAboutTo(task)) return
+  // A new leader may look here before it has told the task to stop.
+  if (isLeftByMove && (!isRunningOrAboutTo(task) || stopsForMove(tx, task))) return
   if (!old && volumePolicyOf(service.spec) === 'fresh') return
   const location = {
     id,
