@@ -3,6 +3,7 @@ import { listBoundParts } from '#model/data/directory-move.js'
 import { localVolumesOf, type VolumeUser } from '#model/data/local-volumes.js'
 import { awaitsSource, hasEnded, type VolumeMove } from '#model/data/volume-move.js'
 import { NodeState } from '#model/node.js'
+import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { VolumeHomes } from './volume-homes.js'
 import type { ReadTx } from '../../store/store.js'
@@ -48,7 +49,9 @@ export function staysForMove(tx: ReadTx, task: Task): boolean {
 }
 
 function movesFromNodeOf(tx: ReadTx, task: Task): VolumeMove[] {
-  if (task.slot === 0 || !isPlaced(task)) return []
+  // A task that waits for a restore has its node already, and would wait there for a volume that has left.
+  const isPinned = task.nodeId !== '' && task.status.state === TaskState.pending
+  if (task.slot === 0 || !(isPlaced(task) || isPinned)) return []
   return movesConcerning(tx, task).filter(({ sourceId }) => sourceId === task.nodeId)
 }
 
