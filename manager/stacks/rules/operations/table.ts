@@ -160,7 +160,7 @@ const removal: Row = {
   'half-restored': go('The next deployment warns of the data.'),
   recovery: go('A stack that is not wanted need not wait for its data.'),
   move: go('Volumes outlive their stack.'),
-  migration: endsWithStack,
+  migration: go('A migration is never interrupted, so its service is removed when it has ended.'),
   ...duringRevision(endsWithStack),
   snapshot: snapshotDropped,
   fork: go('The fork has the code, and the volumes stay.'),
