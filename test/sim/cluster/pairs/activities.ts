@@ -9,7 +9,7 @@ import type { Control } from '#model/control.js'
 import { canaryLabel } from '#model/services/canary.js'
 import { hookThatRuns } from '../features.js'
 import { updateAt } from '../leader-update.js'
-import { withLabels } from '../specs.js'
+import { withContainer, withLabels } from '../specs.js'
 import { isOf, stack, withReplicas, type Need, type Shop } from './shop.js'
 
 export interface HeldActivity {
@@ -87,6 +87,8 @@ export const activities: Record<ActivityKind, Scene> = {
             tx.update('stackRestore', { ...restore, parts: restore.parts.map((one) => ({ ...one, lateUsers })) })
         })
       await setLateUsers([{ service: 'shop_web', slot: 1 }])
+      // The shortest lifetime outlasts a head start, after which the restore would end before the stack expires.
+      if (shop.needs.includes('lifetime')) shop.holdContainers(({ name }) => name.startsWith('shop_web.'))
       shop.outside.holdsJob = () => false
       return { ...held, release: () => setLateUsers([]) }
     },
@@ -204,7 +206,9 @@ export const activities: Record<ActivityKind, Scene> = {
         step === 'build' && shop.view.get('stackSource', stack)?.head?.commit === 'held'
           ? new Promise((resolve) => (resume = resolve))
           : undefined
-      await shop.call((control) => shop.push(control, 'held', { web: (spec) => shop.withVersion(spec, 'held') }))
+      await shop.call((control) =>
+        shop.push(control, 'held', { web: (spec) => withContainer(spec, { env: ['COMMIT=held'] }) }),
+      )
       return {
         async release() {
           await awaitNewest(shop)

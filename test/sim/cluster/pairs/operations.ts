@@ -31,6 +31,9 @@ interface Scene {
 const person: Actor = { kind: 'tls', name: 'second' }
 const toNew = (shop: Shop) => (spec: ServiceSpec) => shop.withVersion(spec, 'new')
 
+/** A rollback that changes nothing is in nobody's way. */
+const otherRevision = (shop: Shop): number => (shop.revisions.at(-1)?.rollbackTo === 1 ? 2 : 1)
+
 /** `hasSucceeded` is by default the verdict on its revision. */
 async function makeRevision(
   shop: Shop,
@@ -106,7 +109,8 @@ export const operations: Record<Operation, Scene> = {
     start: (shop) => follow(shop, 'image', async () => shop.outside.versions.set('app:shop_app', 'new')),
   },
   rollback: {
-    start: (shop) => makeRevision(shop, 'second', (control) => shop.apply(control, { rollbackTo: 1 }, person)),
+    start: (shop) =>
+      makeRevision(shop, 'second', (control) => shop.apply(control, { rollbackTo: otherRevision(shop) }, person)),
   },
   'service-rollback': {
     // A restore creates the services again, without a previous version.
@@ -121,7 +125,7 @@ export const operations: Record<Operation, Scene> = {
   'automatic-rollback': {
     start: (shop) =>
       makeRevision(shop, 'rollback', (control) =>
-        shop.apply(control, { rollbackTo: 1 }, { kind: 'loop', name: 'rollback' }),
+        shop.apply(control, { rollbackTo: otherRevision(shop) }, { kind: 'loop', name: 'rollback' }),
       ),
   },
   snapshot: {

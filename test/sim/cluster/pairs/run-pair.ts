@@ -67,13 +67,16 @@ async function meet(shop: Shop, { operation, activity }: Pair): Promise<void> {
   const running = find()
   if (!running) return cluster.violate(`the ${activity} has ended too early`)
 
+  // A snapshot comes with its deployment, and a refusal names the first of the two.
+  const refusing = activityKinds.filter((kind) => operationTable[operation][kind].action === 'refuse')
+  const [named = running] = activity === 'snapshot' ? listActivities(shop.view, { stack }, refusing) : []
   cluster.log.add(`asks for the ${operation}`)
   let refusal: string | undefined
   const progress = await scene.start(shop).catch((thrown: unknown) => void (refusal = messageOf(thrown)))
   shop.onEvent = watch(progress)
   const isImpossible = scene.impossibleDuring?.includes(activity) === true
   const isRefused = cell.action === 'refuse' || whole.action === 'refuse'
-  if (isImpossible ? refusal === undefined : isRefused ? !refusal?.includes(explainActivity(running)) : refusal)
+  if (isImpossible ? refusal === undefined : isRefused ? !refusal?.includes(explainActivity(named)) : refusal)
     return cluster.violate(`the request was ${refusal === undefined ? 'accepted' : `refused: ${refusal}`}`)
   if (!changesLeaderFirst) await shop.changeLeader()
   if (progress) await checkWhileHeld(shop, cell, progress)

@@ -40,7 +40,7 @@ export class Shop {
   constructor(
     readonly cluster: SimCluster,
     readonly outside: Outside,
-    private readonly needs: readonly Need[],
+    readonly needs: readonly Need[],
   ) {}
 
   /** The last state that a leader has had. */
@@ -75,6 +75,10 @@ export class Shop {
     }
     if (needs.includes('git')) {
       this.outside.git.push(url, 'base', () => this.listSpecs({}))
+      // A commit may not ask for a standby copy by itself.
+      await this.call((control) =>
+        control.changeGrants({ stack, added: [{ kind: 'volume', value: volume }], removed: [] }),
+      )
       const blank = { files: [], hostKeys: [], variables: {}, removedVariables: [] }
       await this.call((control) => control.changeSource({ stack, url, ...blank }))
       await this.until('the first commit', () => this.view.get('stackSource', stack)?.head?.state === 'applied')
