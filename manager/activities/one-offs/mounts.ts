@@ -30,7 +30,12 @@ export function chooseMounts(tx: ReadTx, task: StorageUser, sharesVolumes: boole
     const writer = storage && writers.get(storage.key)
     if (!writer || (mount.type === 'bind' && mount.readOnly)) return mount
     // As with `compose run`, the command gets the image's files there.
-    if (isDefaultVolume(task.serviceAnnotations.name, mount)) return { ...mount, source: '' }
+    if (isDefaultVolume(task.serviceAnnotations.name, mount)) {
+      warnings.push(
+        `what the command writes to ${mount.target} is not kept, because task ${taskName(writer)} writes ${storage.title}. Scale its service to 0 first, or pass --share-volumes`,
+      )
+      return { ...mount, source: '' }
+    }
     const result = mount.type === 'bind' ? 'read-only' : 'empty and read-only'
     warnings.push(
       `${mount.target} is ${result}, because task ${taskName(writer)} writes ${storage.title}. Scale its service to 0 first, or pass --share-volumes`,

@@ -70,6 +70,9 @@ describe('the default volumes of a project', function () {
       await deploy()
       assert.equal(await read(), 'rows,cache,v2')
       assert.equal(await host.skep('service', 'run', 'shop_app', 'sh', '-c', 'cat /app/node_modules/lib/*'), 'v2')
+      const { stderr } = await host.trySkep('service', 'run', 'shop_app', 'true')
+      assert.match(stderr, /what the command writes to \/app\/node_modules is not kept, .* pass --share-volumes/)
+      await host.skep('service', 'run', '--share-volumes', 'shop_app', 'ls', '/app/node_modules/lib')
     })
 
     it('are in a fork, and in the snapshot of a deployment', async () => {
