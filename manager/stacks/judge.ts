@@ -214,7 +214,7 @@ export async function judgeStack(
   const stack = typeof judged === 'string' ? judged : ''
   const beganMs = clock.monotonicMs()
   // Tasks that have run for long need no new trial. A node that has not reported to this leader is not ready.
-  const memory = new LeaderWatch(beganMs, () => -Infinity)
+  const leaderWatch = new LeaderWatch(beganMs, () => -Infinity)
   const listServices = (tx: ReadTx): Service[] =>
     typeof judged === 'string' ? membersOf(tx, judged, 'service') : [tx.get('service', judged.serviceId) ?? []].flat()
   const excuse = (site: Site): Site => {
@@ -235,8 +235,8 @@ export async function judgeStack(
         typeof judged === 'string' ? `stack ${stack} has no services` : `service ${judged.serviceId} not found`,
       )
     // Only the wall clock tells how long a task has run, because this function is not told of changes.
-    memory.changedAtMs = clock.monotonicMs()
-    const watch = memory.look(clock.nowMs(), clock.monotonicMs())
+    leaderWatch.changedAtMs = clock.monotonicMs()
+    const watch = leaderWatch.look(clock.nowMs(), clock.monotonicMs())
     const steps = judgeUnchangedServices(view, stack, services, watch, isPatient ? waitingMaxMs : 0)
     const ofServices = await runSteps(steps, clock, () => store.nextTurn())
     const verdict = judge(view, ofServices, { stack, watch, sites, patienceMs: isPatient ? sitesMaxMs : 0 })

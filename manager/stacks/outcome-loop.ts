@@ -41,7 +41,7 @@ interface Group {
   hasRevision: boolean
   taskCount: number
   watch: LeaderWatch
-  /** What the sites have answered for the revision with this number. */
+  /** The answers of the stack's sites, and the number of the revision for which they were asked. */
   asked?: { revision: number; sites: SiteWatch }
 }
 

@@ -138,7 +138,7 @@ function isUntouched(folder: string, entries: readonly Entry[]): boolean {
   return entries.every(([path, look]) => findLook(folder, path) === look)
 }
 
-/** What the program has added to the directories of an untouched image. */
+/** Lists the paths that the program has created beside the image's files, which must all be unchanged. */
 function listAdded(folder: string, entries: readonly Entry[]): string[] {
   const owned = new Set(entries.map(([path]) => path))
   const folders = entries.flatMap(([path, look]) => (look === directory ? `${path}/` : []))

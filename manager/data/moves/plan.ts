@@ -22,8 +22,8 @@ import { tasksUsingVolumes } from '../rules/moving-tasks.js'
 import { VolumeHomes } from '../rules/volume-homes.js'
 
 /**
- * What draining the node would move where. Leaves out volumes that are leaving it already, and those that
- * test a backup, because the drain ends that test. Changes nothing.
+ * Plans the moves of volumes for a drain of the node, and changes nothing. It leaves out volumes that are moving already,
+ * and the volumes of a backup's test, because the drain ends that test.
  */
 export function planDrain(tx: ReadTx, nodeId: string): PlannedMove[] {
   const node = tx.get('node', nodeId)
@@ -154,7 +154,7 @@ export class MovePlanner {
     )
   }
 
-  /** What keeps the volumes on the source at present. After its switch, an earlier move only makes a new one queue. */
+  /** Finds the restore or move that forbids moving these volumes now. A move past its switch only delays the new one. */
   private findActivity({ volumes, slots }: VolumeGroup): Activity | undefined {
     const nodeId = this.source.id
     const moves = this.placer.otherMoves(volumes).filter((move) => isBeforeSwitch(move) && involves(move, nodeId))

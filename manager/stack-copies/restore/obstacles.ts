@@ -72,7 +72,7 @@ export function checkRestoreTurn(tx: ReadTx, order: Asker, data: readonly string
   checkTurn(tx, operationOf(order), { stack, data, restoreId })
 }
 
-/** What a restore that has staged its data waits for before it replaces the services. */
+/** Says why a restore that has downloaded its data may not replace the services yet. Undefined if it may. */
 export function findRestoreWait(tx: ReadTx, restore: StackRestore): Failure | undefined {
   const { stack, restoreId, phase, parts } = restore
   if (phase !== 'staging' || parts.some(({ state }) => state === 'planned')) return undefined

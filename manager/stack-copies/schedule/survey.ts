@@ -31,7 +31,7 @@ export function surveyStack(tx: ReadTx, stack: string, services = listSavedServi
   return { stack, services, schedule, fingerprint, ...listStackData(tx, stack, services) }
 }
 
-/** What a backup that has waited for `waitedMs` still waits for, or fails for. */
+/** Finds the activity that makes a backup wait or fail. `waitedMs` is the time that the backup has waited so far. */
 export function findBackupBlocker(tx: ReadTx, { stack, included }: Survey, waitedMs: number): Blocker | undefined {
   if (stack === wholeSwarm) return undefined
   return findBlocker(tx, 'backup', { stack, data: included.map(({ source }) => source.name) }, waitedMs)

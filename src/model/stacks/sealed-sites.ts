@@ -31,8 +31,6 @@ type Labels = Readonly<Record<string, string>>
 /** A version that is broken as a whole shows on any of its sites. */
 const keptMax = 64
 
-export const hasSealedSites = (labels: Labels): boolean => sealedRoutesLabel in labels || sealedPortsLabel in labels
-
 /** Anybody can set the labels, so they count only in a sealed stack, and what is malformed is left out. */
 export function sealedSitesOf(labels: Labels): SealedSites {
   const routes = labels[sealedRoutesLabel]

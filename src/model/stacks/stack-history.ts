@@ -138,9 +138,9 @@ export interface RevisionJson {
   HasWorked?: boolean
   /** It is not known to work, but its tasks have run, and a rollback may lead to it. */
   HasRun?: boolean
-  /** What the leader has checked before it called the revision completed or recovered. */
+  /** The checks that the revision has passed. It is set once the revision has completed, or works after a failure. */
   Proof?: ProofJson
-  /** What the sites have answered the leader for the verdict. At most 32. */
+  /** The state of the stack's sites at the time of the verdict. It lists at most 32. */
   Sites?: Site[]
   /** Set if it has failed, but is not known to have brought the fault. */
   FaultOrigin?: FaultOrigin

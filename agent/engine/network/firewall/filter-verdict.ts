@@ -51,7 +51,7 @@ export function judgePacket(
   return follow(rules)
 }
 
-/** What may become of a packet in a chain. If neither holds, the chain drops it. */
+/** Whether a chain may accept a packet, or return it to the calling chain. If both are false, the chain drops it. */
 interface Fates {
   isAccepted: boolean
   returns: boolean

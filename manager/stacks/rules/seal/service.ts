@@ -113,7 +113,7 @@ export function sealService(given: ServiceSpec, sealed: SealedStack): { spec: Se
   return { spec: opened, losses: [...losses] }
 }
 
-/** The routes that a fork has of its own are served, and are asked as any other. */
+/** Notes the original's sites as private targets. A route that was opened for a fork is left out, because the proxy serves it. */
 function withSealedSites(spec: ServiceSpec, { openings }: SealContext): ServiceSpec {
   const { [httpLabel]: routes, ...others } = spec.labels
   const labels = routes === own(openings?.routes ?? {}, spec.name) ? others : spec.labels
