@@ -57,8 +57,11 @@ export class UsageError extends Error {
 
 export class UnknownFlagError extends UsageError {
   /** `flagName` has no dashes. */
-  constructor(readonly flagName: string) {
-    super(`unknown flag: --${flagName}`)
+  constructor(
+    readonly flagName: string,
+    message = `unknown flag: --${flagName}`,
+  ) {
+    super(message)
   }
 }
 
@@ -169,7 +172,7 @@ export function parseFlags<T extends FlagTable>(
           help = true
           continue
         }
-        throw new UsageError(`unknown shorthand flag: '${letter}' in ${word}`)
+        throw new UnknownFlagError(letter, `unknown shorthand flag: '${letter}' in ${word}`)
       }
       const shown = `-${letter}, --${name}`
       const rest = word.slice(at + 1)

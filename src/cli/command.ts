@@ -137,7 +137,9 @@ export function flagSuggestion(error: UsageError, flags: FlagTable, command = ''
   if (!(error instanceof UnknownFlagError)) return ''
   const unknown = error.flagName
   const reason = unsupportedFlag(unknown, command)
-  if (reason !== undefined) return `\n--${unknown} is not supported: ${reason}\n`
+  const isShort = unknown.length === 1
+  if (reason !== undefined) return `\n${isShort ? '-' : '--'}${unknown} is not supported: ${reason}\n`
+  if (isShort) return ''
   const shown = Object.entries(flags).flatMap(([name, { hidden }]) => (hidden ? [] : [name]))
   return suggestion(unknown, shown, '--')
 }

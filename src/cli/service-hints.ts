@@ -12,20 +12,6 @@ const listTimeoutMs = 3_000
 const missingContainer = /No such container: (\S+)$/gm
 const missingService = /no such (?:task or )?service: (\S+)$|: service (\S+) not found$/gm
 
-/** What to run for a service instead of a container command. */
-const serviceCommands: Readonly<Record<string, (service: string) => string>> = {
-  'container exec': (service) => `exec ${service} COMMAND`,
-  'container inspect': (service) => `inspect ${service}`,
-  'container kill': (service) => `scale ${service}=0`,
-  'container logs': (service) => `logs ${service}`,
-  'container port': (service) => `inspect --pretty ${service}`,
-  'container restart': (service) => `restart ${service}`,
-  'container rm': (service) => `rm ${service}`,
-  'container stats': (service) => `stats ${service}`,
-  'container stop': (service) => `scale ${service}=0`,
-  'container update': (service) => `update ${service}`,
-}
-
 /**
  * Follows `errors` with a hint if the user has named a service where a container is expected, or has left the stack's
  * prefix out of a service's name. Prints nothing if the daemon cannot list services.
@@ -40,7 +26,7 @@ export async function printServiceHints(context: Context, errors: string): Promi
   const hints = [...new Set(matches.map(([, first, second]) => first ?? second ?? ''))].flatMap((ref) => {
     const names = namesMeantBy(ref, services)
     if (names.length === 0) return []
-    return isForContainers ? hintForContainer(command, ref, names) : hintForService(ref, names)
+    return isForContainers ? hintForContainer(ref, names) : hintForService(ref, names)
   })
   for (const hint of hints) context.stderr.write(`${escapeInLines(hint)}\n`)
 }
@@ -56,14 +42,9 @@ function namesMeantBy(ref: string, services: readonly SwarmService[]): string[] 
     .sort()
 }
 
-function hintForContainer(command: string, ref: string, names: readonly string[]): string {
+function hintForContainer(ref: string, names: readonly string[]): string {
   const [first = ref] = names
-  const service = names.length === 1 ? first : 'SERVICE'
-  const instead = serviceCommands[command]?.(service)
-  const remedy =
-    instead === undefined
-      ? `Name one of its tasks, which "skep service ps ${service}" lists.`
-      : `Use "skep service ${instead}".`
+  const remedy = 'Use "skep service", or "skep compose" in the directory of its stack.'
   if (names.length > 1) return `Did you mean one of the services ${listSome(names)}? ${remedy}`
   return first === ref
     ? `${ref} is a service, not a container. ${remedy}`

@@ -2,7 +2,11 @@
 const commands: Readonly<Record<string, string>> = {
   buildx: "use `skep build`, or `docker buildx` with DOCKER_HOST set to the daemon's socket",
   checkpoint: 'skep cannot save the state of running containers',
+  'http add':
+    'a route is part of its service. Add the name to the list `x-http` in the Compose file, and run `skep deploy`',
   manifest: 'skep cannot create or change lists of images; pull, push and load keep them',
+  rollback: 'use `skep stack rollback`',
+  scale: 'use `skep compose scale` in the directory of a stack, or `skep service scale`',
   trust: 'skep has no Docker Content Trust; use `skep image sign` and `skep image verify`',
 }
 
@@ -20,6 +24,7 @@ const flags: Readonly<Record<string, string>> = {
   'use-api-socket': 'mount the socket: -v /var/run/skep.sock:/var/run/docker.sock',
 }
 
+const noTerminal = 'it belongs to `skep compose exec`. Here, -i passes the input on without a terminal'
 /** Unsupported flags that other commands have, with the reason. */
 const reasonsOf: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'compose build': {
@@ -29,6 +34,8 @@ const reasonsOf: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'compose publish': {
     app: 'images stay in their registries: push them, and publish with --resolve-image-digests',
   },
+  exec: { T: noTerminal },
+  'service exec': { T: noTerminal },
   deploy: {
     build: 'this command always builds',
     'compose-file': 'use --file',
@@ -45,7 +52,7 @@ const lookUp = (table: Readonly<Record<string, string>>, name: string): string |
 /** Why a command such as `checkpoint` is not supported. Undefined for other words, such as misspelled ones. */
 export const unsupportedCommand = (words: string): string | undefined => lookUp(commands, words)
 
-/** Why a docker flag is not supported. Takes its long name and the command (`volume create`). */
+/** Why a docker flag is not supported. Takes its name without dashes, and the command (`volume create`). */
 export function unsupportedFlag(name: string, command: string): string | undefined {
   return lookUp(reasonsOf[command] ?? {}, name) ?? lookUp(flags, name)
 }

@@ -75,7 +75,7 @@ export class LogLines {
     for (const line of text.replace(/\n$/, '').split('\n')) this.context.stdout.write(`${this.prefixOf(name)}${line}\n`)
   }
 
-  private prefixOf(name: string): string {
+  prefixOf(name: string): string {
     if (!this.style.prefix) return ''
     const text = name === watchName ? `${' '.repeat(this.width + 1)} ⦿ ` : `${name.padEnd(this.width + 1)} | `
     return this.colorize(name, text)

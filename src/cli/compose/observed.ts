@@ -16,6 +16,8 @@ export interface ProjectContainer {
   /** The `depends_on` of its service when it was created. */
   dependsOn: NonNullable<Service['depends_on']>
   summary: ContainerSummary
+  /** Only a stack's task has one. It is empty until the task is scheduled. */
+  node?: { id: string; name: string }
 }
 
 /** The containers of a project by service and number, the containers of `run` only if they are asked for. */
@@ -35,6 +37,11 @@ export async function containersOf(
       .filter((one) => (oneOff || !one.oneOff) && (services.length === 0 || services.includes(one.service)))
       .sort((a, b) => (a.service === b.service ? a.number - b.number : a.service < b.service ? -1 : 1))
   )
+}
+
+/** A task that waits for its start counts as running, so that it is listed, but has no process yet. */
+export function hasProcesses({ running, node, summary }: ProjectContainer): boolean {
+  return node ? summary.State === 'running' : running
 }
 
 /** The services as the labels of their containers describe them, for a project whose files are not known. */

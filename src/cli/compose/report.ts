@@ -22,6 +22,7 @@ const ends = new Set([
   'Built',
   'Restarted',
   'Recreated',
+  'Scaled',
   'Paused',
   'Unpaused',
   'Skipped',

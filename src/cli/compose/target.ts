@@ -1,13 +1,11 @@
 import { notFound } from '#base/errors.js'
 import { clusterOnlyKeys } from '#compose/cluster-keys.js'
-import { warnOnce } from '#compose/dotenv.js'
 import { refuseJobs } from '#compose/jobs.js'
 import { loadProject, type Project, type ProjectOptions } from '#compose/project.js'
-import { readTextStream } from '#sys/read-text.js'
 import type { Context } from '../context.js'
-import { ofStack } from '../stack/names.js'
 import { containersOf, type ProjectContainer } from './observed.js'
-import { isRemote, remoteFiles } from './remote/fetch.js'
+import type { DeployedStack } from './on-stack/deployed.js'
+import { projectOptionsOf } from './project-options.js'
 import { isOn, rootFlags } from './root-flags.js'
 
 export interface ReadOptions extends Partial<ProjectOptions> {
@@ -22,32 +20,10 @@ export async function projectOf(
   context: Context,
   { warnsOfClusterKeys = false, ...options }: ReadOptions = {},
 ): Promise<Project> {
-  const flags = rootFlags(context)
-  const { environment, stdin, stderr } = context
-  const folder = flags['project-directory']
-  const name = flags['project-name']
-  const remote = remoteFiles(context)
-  const project = await loadProject({
-    cwd: process.cwd(),
-    environment,
-    home: environment['HOME'],
-    files: await Promise.all(flags.file.map(async (file) => (await remote(file)) ?? file)),
-    remote,
-    envFiles: flags['env-file'],
-    profiles: flags.profile,
-    allResources: flags['all-resources'],
-    ...(folder !== undefined && { folder }),
-    ...(name !== undefined && { name }),
-    ...(isRemote(flags.file[0] ?? '') && { namedAfter: folder ?? process.cwd() }),
-    interpolate: true,
-    resolvePaths: true,
-    stdin: () => readTextStream(stdin, 'standard input'),
-    onMissing: (variable) => stderr.write(`The "${variable}" variable is not set. Defaulting to a blank string.\n`),
-    warn: warnOnce((sentence) => stderr.write(`WARNING: ${sentence}\n`)),
-    ...options,
-  })
+  const { environment, stderr } = context
+  const project = await loadProject({ ...(await projectOptionsOf(context)), ...options })
   if (warnsOfClusterKeys) for (const sentence of clusterOnlyKeys(project)) stderr.write(`WARNING: ${sentence}\n`)
-  const isCompatible = flags.compatibility || isOn(environment, 'COMPOSE_COMPATIBILITY')
+  const isCompatible = rootFlags(context).compatibility || isOn(environment, 'COMPOSE_COMPATIBILITY')
   return isCompatible ? { ...project, separator: '_' } : project
 }
 
@@ -87,6 +63,8 @@ export interface TargetOptions {
    * a name that no container has is no error.
    */
   selects?: boolean
+  /** The containers are the tasks of this stack. */
+  stack?: DeployedStack | undefined
 }
 
 export interface Targets {
@@ -99,12 +77,15 @@ export interface Targets {
 export async function targets(
   context: Context,
   services: readonly string[],
-  { oneOff = false, undeclared = false, selects = false }: TargetOptions = {},
+  { oneOff = false, undeclared = false, selects = false, stack }: TargetOptions = {},
 ): Promise<Targets> {
+  if (stack) {
+    const { listStackContainers } = await import('./on-stack/tasks.js')
+    return { name: stack.name, containers: await listStackContainers(context, stack, services) }
+  }
   const found = await projectOrName(context, selects ? services : [])
   const { project } = found
   const all = await containersOf(context.api, found.name, { oneOff })
-  if (all.length === 0) await pointToStack(context, found.name)
   if (project) refuseJobs(project, services)
   const known = project ? { ...project.services, ...project.disabled } : {}
   for (const service of services)
@@ -116,13 +97,4 @@ export async function targets(
       throw notFound(`no such service: ${service}`)
   const wanted = services.length > 0 ? services : project && !undeclared ? Object.keys(project.services) : undefined
   return { ...found, containers: all.filter(({ service }) => wanted?.includes(service) ?? true) }
-}
-
-/** After a stack has replaced the project, its commands find nothing. Only a manager can tell. */
-async function pointToStack({ api, stderr }: Context, name: string): Promise<void> {
-  const services = await api.services.list({ filters: ofStack(name) }).catch(() => [])
-  if (services.length > 0)
-    stderr.write(
-      `${name} runs as a stack, and its project has no containers. See "skep stack ps ${name}" and "skep stack logs ${name}".\n`,
-    )
 }

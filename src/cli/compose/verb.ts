@@ -5,21 +5,35 @@ import { verb, type Invocation, type Verb, type VerbOptions } from '../command.j
 import type { Context } from '../context.js'
 import { dryRunApi } from './dry-run.js'
 import { limitedApi } from './limited-api.js'
+import { findDeployedStack, type DeployedStack } from './on-stack/deployed.js'
 import { composeFlags, rootFlags } from './root-flags.js'
 
 const dryRunFlag = { 'dry-run': flag.bool(composeFlags['dry-run'].help) } as const
 
+export interface ComposeVerbOptions<T extends FlagTable> extends Omit<VerbOptions<T>, 'run'> {
+  /** Gets a stack only with `onStack: 'tasks'`. */
+  run(invocation: Invocation<T> & { stack?: DeployedStack }): Promise<number | void>
+  /**
+   * What the verb does if the project is deployed as a stack. With `same`, that makes no difference. With `tasks`, `run`
+   * takes the stack's tasks for the project's containers.
+   */
+  onStack: 'same' | 'tasks' | ((invocation: Invocation<T> & { stack: DeployedStack }) => Promise<number | void>)
+  /** The verb starts a project, which has to work on a manager that has lost its swarm too. */
+  startsProject?: boolean
+}
+
 /** Declares a verb of `skep compose`. Each has the flag `--dry-run`. */
-export function composeVerb<const T extends FlagTable>(options: VerbOptions<T>): Verb {
+export function composeVerb<const T extends FlagTable>({ onStack, ...options }: ComposeVerbOptions<T>): Verb {
   return verb({
     ...options,
     flags: { ...options.flags, ...dryRunFlag },
-    run: (invocation) => {
-      const { context, flags } = invocation as Invocation<typeof dryRunFlag>
-      return options.run({
-        ...(invocation as unknown as Invocation<T>),
-        context: composeContext(context, flags['dry-run']),
-      })
+    async run(given) {
+      const { context, flags } = given as Invocation<typeof dryRunFlag>
+      const invocation = { ...(given as unknown as Invocation<T>), context: composeContext(context, flags['dry-run']) }
+      if (onStack === 'same') return options.run(invocation)
+      const stack = await findDeployedStack(context, { mayNotKnow: options.startsProject === true })
+      if (!stack) return options.run(invocation)
+      return onStack === 'tasks' ? options.run({ ...invocation, stack }) : onStack({ ...invocation, stack })
     },
   })
 }

@@ -14,7 +14,14 @@ export type Observation = Map<string, Facts>
 /** The names of the facts about files that a probe has left begin with this. */
 export const keptFile = 'keeps '
 
-export const steps = ['first deployment', 'second deployment', 'crash', 'reboot', 'third deployment'] as const
+export const steps = [
+  'first deployment',
+  'second deployment',
+  'crash',
+  'reboot',
+  'third deployment',
+  'daily commands',
+] as const
 export type Step = (typeof steps)[number]
 
 /** The index of the files that a step deploys. The second host joins before the third deployment. */

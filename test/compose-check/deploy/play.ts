@@ -14,6 +14,7 @@ import {
   type Observation,
   type Step,
 } from './compare.js'
+import { compareDailyCommands, playDailyCommands, playsDailyCommands } from './daily.js'
 import { Hosts } from './hosts.js'
 import { Observer } from './observer.js'
 import { generateProject, type Project } from './project.js'
@@ -51,7 +52,7 @@ export async function checkDeployments(seeds: readonly number[]): Promise<Deploy
   await hosts.reboot()
   await playAll(games, 'reboot')
   await hosts.joinSecondHost()
-  await playAll(byCost.toReversed(), 'third deployment')
+  await playAll(byCost.toReversed(), 'third deployment', 'daily commands')
   return games.map(({ result }) => result)
 }
 
@@ -81,6 +82,7 @@ class Game {
 
   async play(step: Step): Promise<void> {
     if (this.isOver) return
+    if (step === 'daily commands') return this.playLastStep()
     const version = versionOfStep[step]
     const both = [this.docker, this.skep]
     const fail = (text: string): void => void getOrCreate(this.result.failures, text, () => []).push(step)
@@ -108,7 +110,22 @@ class Game {
       for (const [who, facts] of observation)
         this.result.transcript.push(`${step}: ${who} under ${name}: ${JSON.stringify(Object.fromEntries(facts))}`)
     for (const observer of both) observer.nextStep()
-    if (step === 'third deployment' && this.hasHealthCheck) await this.end()
+  }
+
+  private async playLastStep(): Promise<void> {
+    const { project, result } = this
+    if (playsDailyCommands(project)) {
+      const [docker, skep] = await Promise.allSettled(
+        [this.docker, this.skep].map(({ side }) => playDailyCommands(side, project)),
+      )
+      if (docker?.status === 'rejected') result.endedBy = `daily commands: ${messageOf(docker.reason)}`
+      else if (skep?.status === 'rejected') result.failures.set(messageOf(skep.reason), ['daily commands'])
+      else if (docker && skep) {
+        for (const text of compareDailyCommands(docker.value, skep.value)) result.failures.set(text, ['daily commands'])
+        for (const [line, { text }] of docker.value) result.transcript.push(`compose ${line} under Docker: ${text}`)
+      }
+    }
+    if (this.hasHealthCheck) await this.end()
   }
 
   private async end(): Promise<void> {

@@ -32,6 +32,7 @@ case ${0##*/} in
   *)
     # The command of a pre_start comes through the entrypoint.
     case $* in */probe/hook*) exec /probe/hook pre_start;; esac
+    echo "$SERVICE starts"
     tell starts
     if [ -n "$ONE_SHOT" ]; then tell is ready; exit 0; fi
     for signal in TERM USR1 QUIT; do trap "tell stops by $signal; exit 0" $signal; done

@@ -22,6 +22,8 @@ export interface Side {
   /** The host that the project begins on, and to which its visitors come. */
   host: LabHost
   deploy(project: Project, version: number): Promise<Outcome>
+  /** Runs a verb of Compose on the project that was deployed last. */
+  compose(project: Project, words: readonly string[], input: string): Promise<Outcome>
   /** Throws while a container is about to start or to end. */
   replicas(project: Project): Promise<Replica[]>
   /** Removes a project whose crashes or health checks would slow down the others. */
@@ -43,6 +45,15 @@ export function dockerSide({ docker: host }: Hosts): Side {
       const env = { ...variablesOf(project, host), ...frugalGo, DOCKER_BUILDKIT: '0' }
       const words = ['-f', file, ...project.flags, '--progress', 'quiet', 'up', '--detach']
       return host.run(dockerCompose, words, { env, timeoutMs: commandTimeoutMs })
+    },
+    compose(project, words, input) {
+      const env = { ...variablesOf(project, host), ...frugalGo }
+      const file = join(host.folder, 'projects', project.name, 'compose.yml')
+      return host.run(dockerCompose, ['-f', file, ...project.flags, ...words], {
+        env,
+        input,
+        timeoutMs: commandTimeoutMs,
+      })
     },
     async abandon({ name }) {
       await removeAll(host, '/containers', `/json?all=1&${byLabel(`com.docker.compose.project=${name}`)}`)
@@ -82,6 +93,13 @@ export function skepSide({ skep: host, lab, laptop }: Hosts): Side {
       const file = writeProject(laptop, project, version)
       const env = variablesOf(project, host)
       return host.runSkep(['deploy', '-f', file, ...project.flags], { env, timeoutMs: commandTimeoutMs })
+    },
+    compose(project, words, input) {
+      const options = { env: variablesOf(project, host), input, timeoutMs: commandTimeoutMs }
+      return host.runSkep(
+        ['compose', '-f', join(laptop, project.name, 'compose.yml'), ...project.flags, ...words],
+        options,
+      )
     },
     async abandon({ name }) {
       await removeAll(host, '/services', `?${byLabel(`com.docker.stack.namespace=${name}`)}`)

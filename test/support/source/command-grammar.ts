@@ -23,6 +23,7 @@ const readingVerbs = new Set(
   `audit backups build-log copies dashboard df doctor grants history inspect keys logs ls moves plan ps rules runs scan
    source stats status trace verify address join-token unlock-key export save`.split(/\s+/),
 )
+const takesOwnStack = /^(stack (?!deploy|protect|grants)|backup (test|restore))/
 const readingFlags = new Set(['plan', 'check'])
 
 export const isPlaceholder = (word: string): boolean => word.includes(inserted) || /[A-Z]{2}|^N$/.test(word)
@@ -46,7 +47,7 @@ export function parseCommand(printed: readonly string[]): ParsedCommand {
     if (!command) throw new Error(`there is no command "${[...path, word].join(' ')}"`)
     path.push(command.name)
     if (command.kind === 'verb') return parseVerb(command, command.spellings[0] ?? path.join(' '), after)
-    rest = after
+    rest = command.flags ? parseLoosely(command.flags, after, false).args : after
     commands = [...command.commands]
   }
 }
@@ -61,8 +62,10 @@ function parseVerb(verb: Verb, name: string, words: readonly string[]): ParsedCo
   const flags = [...given].sort()
   const onlyReads = help || readingVerbs.has(verb.name) || flags.some((flag) => readingFlags.has(flag))
   const parsed = { name, flags, onlyReads }
+  // Outside the directory of a project, these need their stack.
+  const needsArguments = verb.minArgs > 0 || (verb.usage.startsWith('[STACK') && takesOwnStack.test(name))
   if (known.length < words.length) return { ...parsed, form: 'open' }
-  if (completed.length > known.length || (namesFlags && verb.minArgs > 0)) return { ...parsed, form: 'name' }
+  if (completed.length > known.length || (namesFlags && needsArguments)) return { ...parsed, form: 'name' }
   if (args.length >= verb.minArgs && args.length <= verb.maxArgs) return { ...parsed, form: 'whole' }
   if (args.includes(inserted)) return { ...parsed, form: 'open' }
   throw new Error(`"${name}" takes ${verb.usage || 'no arguments'}, and gets ${args.length}`)

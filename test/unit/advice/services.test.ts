@@ -1,5 +1,4 @@
 import { strict as assert } from 'node:assert'
-import { notFound } from '#base/errors.js'
 import { followAdvice } from '#test/support/advice.js'
 import { AdvisedSwarm } from './advised-swarm.js'
 
@@ -188,19 +187,5 @@ describe('the advice for the services of a protected stack', function () {
     const file = withWeb('web:1', { shm_size: '1g' })
     await followAdvice(swarm, await swarm.deploy(file), 'ignored-by-docker.ts: service update --label-rm')
     assert.doesNotMatch(await swarm.deploy(file), /Ignoring|is unchanged/)
-  })
-
-  it('restarts and stops a service that was taken for a container', async () => {
-    await swarm.found(withWeb('web:1'))
-    const missing = (name: string): Promise<never> => Promise.reject(notFound(`No such container: ${name}`))
-    Object.assign(swarm.daemon.backends.containers, { restart: missing, stop: missing })
-    const before = swarm.running('shop_web').map(({ id }) => id)
-    await followAdvice(swarm, await swarm.skep('restart web', 1), 'service-hints.ts: service restart')
-    assert.deepEqual(
-      swarm.running('shop_web').map(({ id }) => before.includes(id)),
-      [false, false],
-    )
-    await followAdvice(swarm, await swarm.skep('stop web', 1), 'service-hints.ts: service scale')
-    assert.equal(swarm.images('shop_web'), '')
   })
 })

@@ -63,14 +63,12 @@ describe('skep compose', () => {
     }
   })
 
-  it('points to the stack that has replaced the project', async () => {
+  it('says that it leaves a stack of the same name alone, while the project has containers', async () => {
     folder.write({ 'compose.yml': '{name: shop, services: {web: {image: x}}}' })
-    for (const line of ['ps', 'logs web']) {
-      const { code, stderr } = await run(line, { ...empty, 'GET /services': [{ Spec: { Name: 'shop_web' } }] })
-      assert.equal(code, 0)
-      assert.match(stderr, /^shop runs as a stack.*"skep stack ps shop" and "skep stack logs shop"/)
-      assert.equal((await run(line, empty)).stderr, '')
-    }
+    const task = { Id: 'task', State: 'running', Labels: { 'com.docker.stack.namespace': 'shop' } }
+    const { stdout, stderr } = await run('ps -q', { 'GET /containers/json': [container('web'), task] })
+    assert.equal(stdout, 'web1\n')
+    assert.match(stderr, /^WARNING: shop also runs as a stack\. .* shop-web-1/)
   })
 
   it('pulls an image again when its time has come', async () => {
@@ -127,7 +125,7 @@ describe('skep compose', () => {
   it('refuses two services with one container name before it makes anything', async () => {
     folder.write({ 'compose.yml': 'services: {a: {image: x, container_name: n}, b: {image: x, container_name: n}}' })
     const { code, stderr, calls } = await run('up -d', empty)
-    assert.deepEqual([code, calls], [1, []])
+    assert.deepEqual([code, calls.filter((call) => !call.startsWith('GET '))], [1, []])
     assert.match(stderr, /container name "n" is already in use by service a/)
   })
 

@@ -26,35 +26,24 @@ describe('a container command that is given a service', () => {
   )
   let daemon: FakeDaemon
   beforeEach(async () => {
-    daemon = await FakeDaemon.start({ ...noContainers, 'GET /services': services })
+    daemon = await FakeDaemon.start({ ...noContainers, 'GET /services': services, 'GET /skep/v1/stacks': [] })
   })
   afterEach(() => daemon[Symbol.asyncDispose]())
   const run = (line: string): ReturnType<typeof runLine> => runLine(line, { host: daemon.host })
 
-  const remedies = {
-    'exec shop_web sh': 'Use "skep service exec shop_web COMMAND".',
-    'restart shop_web': 'Use "skep service restart shop_web".',
-    'stop shop_web': 'Use "skep service scale shop_web=0".',
-    'rm shop_web': 'Use "skep service rm shop_web".',
-    'stats --no-stream shop_web': 'Use "skep service stats shop_web".',
-    'container inspect shop_web': 'Use "skep service inspect shop_web".',
-    'top shop_web': 'Name one of its tasks, which "skep service ps shop_web" lists.',
-  }
-  for (const [line, remedy] of Object.entries(remedies))
-    it(`keeps Docker's error and names the right command: ${line}`, async () => {
+  const remedy = 'Use "skep service", or "skep compose" in the directory of its stack.'
+  for (const line of ['stop shop_web', 'rm shop_web', 'container inspect shop_web', 'top shop_web'])
+    it(`keeps Docker's error and says that it is a service: ${line}`, async () => {
       const { code, stderr } = await run(line)
       assert.equal(stderr, `${missing('shop_web')}shop_web is a service, not a container. ${remedy}\n`)
       assert.equal(code, 1)
     })
 
-  it("finds a stack's service by its key in the Compose file", async () => {
-    assert.equal(
-      (await run('logs web')).stderr,
-      `${missing('web')}Did you mean the service shop_web? Use "skep service logs shop_web".\n`,
-    )
+  it("only suggests a stack's service outside the directory of its Compose file", async () => {
+    assert.equal((await run('logs web')).stderr, `${missing('web')}Did you mean the service shop_web? ${remedy}\n`)
     assert.equal(
       (await run('logs db')).stderr,
-      `${missing('db')}Did you mean one of the services blog_db, shop_db? Use "skep service logs SERVICE".\n`,
+      `${missing('db')}Did you mean one of the services blog_db, shop_db? ${remedy}\n`,
     )
     assert.equal((await run('logs cache')).stderr, missing('cache'))
   })

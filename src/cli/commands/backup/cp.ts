@@ -6,19 +6,22 @@ import { verb } from '../../command.js'
 import { ProgressLines } from '../../progress/lines.js'
 import { writeAll } from '../../streams/write-all.js'
 import { countedStream, localDestination, printSuccess } from '../../archive/local-copy.js'
+import { stackNameOf } from '../../stack/own-stack/argument.js'
 import { choiceFlags, parseServicePath, readChoice, servicePathHelp } from './saved-path.js'
 
 export const cp = verb({
   name: 'cp',
   summary: "Copy a file or directory from a stack's backup to this machine",
   details: `${servicePathHelp}\nUse '-' as the destination to write a tar archive, which has the files' owners, to stdout.`,
-  usage: 'STACK SERVICE:/PATH DEST|-',
-  minArgs: 3,
+  usage: '[STACK] SERVICE:/PATH DEST|-',
+  minArgs: 2,
   maxArgs: 3,
   flags: choiceFlags,
-  async run({ context, args: [stack = '', source = '', destination = ''], flags }) {
+  async run({ context, args, flags }) {
+    const [source = '', destination = ''] = args.slice(-2)
     if (destination === '') throw invalid('destination can not be empty')
     const from = parseServicePath(source)
+    const stack = args.at(-3) ?? (await stackNameOf(context, undefined))
     const { extractFiles } = await import('../../archive/extract.js')
     const { isFolder, archive } = await context.api.backupContents.readArchive(readChoice(context, stack, flags), from)
     try {

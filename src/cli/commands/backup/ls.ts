@@ -1,5 +1,5 @@
 import { humanSize } from '#base/byte-size.js'
-import { invalid, notFound } from '#base/errors.js'
+import { notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { groupBy } from '#base/group.js'
 import { asSentence } from '#base/sentence.js'
@@ -16,6 +16,7 @@ import { naturalOrder, renderTable } from '../../table.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { ago } from '../../units.js'
 import { readGivenPlace } from './recovery-file.js'
+import { stackAndDetailOf } from '../../stack/own-stack/argument.js'
 import { choiceFlags, parseServicePath, readChoice, servicePathHelp } from './saved-path.js'
 
 export const ls = verb({
@@ -23,15 +24,14 @@ export const ls = verb({
   aliases: ['list'],
   summary: 'List the backups of all stacks or of one, or the files in a backup',
   details: `With a stack, also shows what its newest backup contains, and what that leaves out.\n${servicePathHelp}`,
-  usage: '[STACK [SERVICE:/PATH]]',
+  usage: '[STACK] [SERVICE:/PATH]',
   maxArgs: 2,
   flags: { ...choiceFlags, format: flag.string(listFormatHelp) },
-  async run({ context, args: [stack, source], flags }) {
+  async run({ context, args, flags }) {
     const client = context.api.backupContents
-    if (stack === undefined) {
-      if (flags.at !== undefined) throw invalid('--at chooses a backup of one stack: name the stack')
+    if (args.length === 0 && flags.at === undefined)
       return printStacks(context, await client.list(readGivenPlace(flags)), flags.format)
-    }
+    const [stack, source] = await stackAndDetailOf(context, args, /:/)
     const choice = readChoice(context, stack, flags)
     if (source === undefined) return printBackups(context, client, choice, flags.format)
     printListing(context, await client.listFiles(choice, parseServicePath(source)), fileListing, flags)

@@ -8,6 +8,7 @@ import { confirm } from '../../stack/consent.js'
 import { describeRestoreProof, followRestore } from '../../stack/follow-restore.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { warnOfUnreachableSites } from '../../unreachable-sites.js'
+import { stackNameOf } from '../../stack/own-stack/argument.js'
 import { readGivenPlace, recoveryFileFlags } from './recovery-file.js'
 import { describeFailure, describeKept, describePlan } from './restore-text.js'
 
@@ -18,8 +19,7 @@ export const restore = verb({
   summary: 'Restore a stack with its data from a backup',
   details:
     'It shows its plan, and asks before it replaces anything. The stack keeps serving while the data is downloaded, and until then Ctrl-C cancels the restore. The replaced data is kept. It exits with 0 only if the restored stack runs, and its sites answer.',
-  usage: 'STACK',
-  minArgs: 1,
+  usage: '[STACK]',
   maxArgs: 1,
   flags: {
     at: flag.string('Use the last backup up to this time or age, or the one with this id'),
@@ -27,10 +27,11 @@ export const restore = verb({
     yes: flag.bool('Do not ask before data is replaced', { short: 'y' }),
     ...recoveryFileFlags,
   },
-  async run({ context, args: [original = ''], flags }) {
+  async run({ context, args: [named], flags }) {
+    const original = await stackNameOf(context, named)
     const { api, clock, stdout } = context
     const stack = flags.as ?? original
-    for (const name of [original, stack]) checkStackName(name)
+    checkStackName(stack)
     if (flags.as === original)
       throw invalid(`--as needs another name than ${original}. Leave it out to replace that stack`)
     const place = readGivenPlace(flags)

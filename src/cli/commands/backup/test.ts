@@ -6,11 +6,11 @@ import { shortId } from '#base/short-id.js'
 import type { DrillPhase } from '#model/backups/backup-drill.js'
 import type { DrillJson, DrillResultJson } from '#model/backups/backup-drill-json.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
-import { checkStackName } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { ProgressLines } from '../../progress/lines.js'
 import { escapeInLines } from '../../terminal-text.js'
+import { stackNameOf } from '../../stack/own-stack/argument.js'
 
 const pollMs = 500
 /** The election of a leader, or the restart of the daemon, takes less than this. */
@@ -31,12 +31,11 @@ export const test = verb({
     'Restores the backup as a sealed copy that can reach nobody, waits until it is healthy, asks it for its pages, runs each x-backup-check, and removes the copy.',
     'Exits with 1 unless the test passes. The test goes on after Ctrl-C.',
   ].join('\n'),
-  usage: 'STACK',
-  minArgs: 1,
+  usage: '[STACK]',
   maxArgs: 1,
   flags: {},
-  async run({ context, args: [stack = ''] }) {
-    checkStackName(stack)
+  async run({ context, args: [named] }) {
+    const stack = await stackNameOf(context, named)
     const result = await followDrill(context, stack)
     const hasPassed = result.Outcome === 'passed'
     for (const note of result.Notes) context.stdout.write(escapeInLines(`  ${note}\n`))

@@ -40,6 +40,7 @@ export const config = composeVerb({
     variables: flag.bool('List the variables that the files use, with their defaults'),
     volumes: flag.bool('Instead of the file, list its volumes'),
   },
+  onStack: 'same',
   async run({ context, args, flags, given }) {
     const { format } = flags
     if (flags.variables) {

@@ -5,6 +5,8 @@ import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
 import { imageName, labelOf } from '../../compose/names.js'
 import { containersOf, isOrphan, servicesOf, type ProjectContainer } from '../../compose/observed.js'
+import { adviseRemoval, adviseStop } from '../../compose/on-stack/advice.js'
+import { refuseOnStack } from '../../compose/on-stack/deployed.js'
 import { dependenciesOf, reverseDependencies, withDependencies } from '../../compose/order.js'
 import { endProviders } from '../../compose/provider.js'
 import { Report } from '../../compose/report.js'
@@ -26,6 +28,8 @@ export const down = composeVerb({
     timeout: flag.int('Seconds that a container has to exit before it is killed', { short: 't' }),
     volumes: flag.bool("Delete the project's named and anonymous volumes too, with their data", { short: 'v' }),
   },
+  onStack: ({ stack, args, flags }) =>
+    refuseOnStack(stack, `${adviseStop(stack, args)} ${adviseRemoval(stack, args, flags.volumes)}`),
   async run({ context, args, flags, given }) {
     const { rmi } = flags
     if (rmi !== undefined && rmi !== 'local' && rmi !== 'all')

@@ -3,10 +3,12 @@ import { flag } from '#base/flags.js'
 import { invalid } from '#base/errors.js'
 import { findComposeFiles } from '#compose/project.js'
 import { containersOf, type ProjectContainer } from '../../compose/observed.js'
+import { adviseRemoval } from '../../compose/on-stack/advice.js'
+import { refuseOnStack, type DeployedStack } from '../../compose/on-stack/deployed.js'
 import { removeContainers } from '../../compose/stop.js'
 import { Report } from '../../compose/report.js'
 import { isDryRun, rootFlags } from '../../compose/root-flags.js'
-import { projectName } from '../../compose/target.js'
+import { projectName, targets } from '../../compose/target.js'
 import { composeVerb } from '../../compose/verb.js'
 import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
@@ -18,14 +20,17 @@ interface Choice {
   index: number | undefined
   /** Also those that do not run. */
   all?: boolean
+  /** The containers are the tasks of this stack. */
+  stack?: DeployedStack | undefined
 }
 
 /** The running containers of a service by number, and then the containers of `run`. Throws if there is none. */
 async function containersOfService(
   context: Context,
   service: string,
-  { index, all = false }: Choice,
+  { index, all = false, stack }: Choice,
 ): Promise<ProjectContainer[]> {
+  if (stack) return (await import('../../compose/on-stack/tasks.js')).runningTasks(context, stack, service, index)
   const found = await containersOf(context.api, await projectName(context), { services: [service], oneOff: true })
   const chosen = found
     .filter((one) => (all || one.running) && (!index || (one.number === index && !one.oneOff)))
@@ -37,6 +42,12 @@ async function containersOfService(
 
 async function oneContainer(context: Context, service: string, choice: Choice): Promise<ProjectContainer> {
   return (await containersOfService(context, service, choice))[0] as ProjectContainer
+}
+
+/** For the requests about a task's container that a manager does not forward by itself. */
+async function onNode(context: Context, node: ProjectContainer['node']): Promise<Context> {
+  if (!node || isDryRun(context) || node.id === (await context.api.system.info()).Swarm?.NodeID) return context
+  return Object.create(context, { api: { value: context.api.onNode(node.id) } }) as Context
 }
 
 /** The variables of `-e`. A name alone has the value of the environment or of `.env`, or is left out. */
@@ -76,8 +87,9 @@ const exec = composeVerb({
     user: flag.string('Run as USER or USER:GROUP, by name or number', { short: 'u' }),
     workdir: flag.string('Directory in which the command starts', { short: 'w' }),
   },
-  async run({ context, args: [service = '', ...command], flags }) {
-    const { id } = await oneContainer(context, service, { index: flags.index })
+  onStack: 'tasks',
+  async run({ context, args: [service = '', ...command], flags, stack }) {
+    const { id } = await oneContainer(context, service, { index: flags.index, stack })
     if (isDryRun(context)) return 0
     const wantsTty = flags.tty && !flags['no-tty'] && !flags['no-TTY'] && !flags.detach
     const tty = wantsTty && context.stdin.isTTY === true && context.stdout.isTTY === true
@@ -101,8 +113,9 @@ const port = composeVerb({
   minArgs: 1,
   maxArgs: 2,
   flags: { index: indexFlag, protocol: flag.string('Protocol of the port ("tcp", "udp")', { default: 'tcp' }) },
-  async run({ context, args: [service = '', target], flags, given }) {
-    const { name, summary } = await oneContainer(context, service, { index: flags.index })
+  onStack: 'tasks',
+  async run({ context, args: [service = '', target], flags, given, stack }) {
+    const { name, summary } = await oneContainer(context, service, { index: flags.index, stack })
     const ports = [...(summary.Ports ?? [])].sort((a, b) => (a.PrivatePort ?? 0) - (b.PrivatePort ?? 0))
     const wanted = ports.filter(
       ({ PrivatePort: inside, Type: type }) =>
@@ -137,7 +150,8 @@ const cp = composeVerb({
     'follow-link': flag.bool('If the source is a symbolic link, copy what it points to', { short: 'L' }),
     index: indexFlag,
   },
-  async run({ context, args: [source = '', destination = ''], flags }) {
+  onStack: 'tasks',
+  async run({ context, args: [source = '', destination = ''], flags, stack }) {
     // The container's own commands are loaded on demand, as in the others: all verbs of this noun load this file.
     const { cp: containerCp } = await import('../container/cp.js')
     const words = [...(flags.archive ? ['--archive'] : []), ...(flags['follow-link'] ? ['--follow-link'] : [])]
@@ -151,11 +165,11 @@ const cp = composeVerb({
     if (from && to) throw invalid('copying between services is not supported')
     if (!from && !to) throw invalid('unknown copy direction')
     if (from) {
-      const { id } = await oneContainer(context, from[0], { index: flags.index, all: true })
+      const { id } = await oneContainer(context, from[0], { index: flags.index, all: true, stack })
       return copy(`${id}:${from[1]}`, destination)
     }
     const [service, path] = to as [string, string]
-    const found = await containersOfService(context, service, { index: flags.index, all: true })
+    const found = await containersOfService(context, service, { index: flags.index, all: true, stack })
     // Each replica gets the files.
     for (const { id, oneOff } of found) {
       if (oneOff && !flags.all && found.some((one) => !one.oneOff)) continue
@@ -177,8 +191,9 @@ const attach = composeVerb({
     'no-stdin': flag.bool('Only show output, and send no input'),
     'sig-proxy': flag.bool('Pass signals such as Ctrl-C on to the container', { default: true }),
   },
-  async run({ context, args: [service = ''], flags }) {
-    const { id } = await oneContainer(context, service, { index: flags.index })
+  onStack: 'tasks',
+  async run({ context, args: [service = ''], flags, stack }) {
+    const { id } = await oneContainer(context, service, { index: flags.index, stack })
     const keys = flags['detach-keys']
     const words = [
       ...(keys === undefined ? [] : ['--detach-keys', keys]),
@@ -204,8 +219,9 @@ const commit = composeVerb({
     message: flag.string("Comment for the image's history", { short: 'm' }),
     pause: flag.bool('Freeze the container while its files are read', { short: 'p', default: true }),
   },
-  async run({ context, args: [service = '', reference], flags }) {
-    const { id, name } = await oneContainer(context, service, { index: flags.index, all: true })
+  onStack: 'tasks',
+  async run({ context, args: [service = '', reference], flags, stack }) {
+    const { id, name, node } = await oneContainer(context, service, { index: flags.index, all: true, stack })
     const words = [
       ...(flags.author === undefined ? [] : ['--author', flags.author]),
       ...flags.change.flatMap((text) => ['--change', text]),
@@ -217,8 +233,8 @@ const commit = composeVerb({
     const report = new Report(context, 'commit')
     report.show(`Container ${name}`, 'Committing')
     const { commit: containerCommit } = await import('../container/export.js')
-    const code = await containerCommit.invoke(context, words, 'skep compose commit')
-    report.show(`Container ${name}`, 'Committed')
+    const code = await containerCommit.invoke(await onNode(context, node), words, 'skep compose commit')
+    report.show(`Container ${name}`, 'Committed', { details: node ? `on ${node.name}` : '' })
     return code
   },
 })
@@ -232,13 +248,16 @@ const exportVerb = composeVerb({
     index: indexFlag,
     output: flag.string('File that receives the archive (default: standard output)', { short: 'o' }),
   },
-  async run({ context, args: [service = ''], flags }) {
-    const { id, name } = await oneContainer(context, service, { index: flags.index, all: true })
+  onStack: 'tasks',
+  async run({ context, args: [service = ''], flags, stack }) {
+    const { id, name, node } = await oneContainer(context, service, { index: flags.index, all: true, stack })
     const report = new Report(context, 'export')
     report.show(`Container ${name}`, 'Exporting')
     const words = [...(flags.output === undefined ? [] : ['--output', flags.output]), id]
     const { exportVerb: containerExport } = await import('../container/export.js')
-    const code = isDryRun(context) ? 0 : await containerExport.invoke(context, words, 'skep compose export')
+    const code = isDryRun(context)
+      ? 0
+      : await containerExport.invoke(await onNode(context, node), words, 'skep compose export')
     report.show(`Container ${name}`, 'Exported')
     return code
   },
@@ -251,11 +270,15 @@ const wait = composeVerb({
   minArgs: 1,
   maxArgs: Infinity,
   flags: { 'down-project': flag.bool('Run "compose down" as soon as one container exits') },
-  async run({ context, args, flags }) {
+  onStack: 'tasks',
+  async run({ context, args, flags, stack }) {
+    if (stack && flags['down-project']) refuseOnStack(stack, `Leave out --down-project. ${adviseRemoval(stack, [])}`)
     if (isDryRun(context)) throw invalid('wait is not supported in dry-run mode')
     const { api, stdout } = context
-    const name = await projectName(context)
-    const all = await containersOf(api, name, { services: args, oneOff: true })
+    const name = stack?.name ?? (await projectName(context))
+    const all = stack
+      ? (await targets(context, args, { stack })).containers
+      : await containersOf(api, name, { services: args, oneOff: true })
     const running = all.filter((one) => one.running)
     // A container that has ended already counts if no other runs.
     const awaited = running.length > 0 ? running : all

@@ -6,7 +6,9 @@ import type { Verb } from '../../command.js'
 import { waitForCondition } from '../../compose/conditions.js'
 import { runHooks } from '../../compose/hooks.js'
 import { shortName } from '../../compose/names.js'
-import { containersOf, servicesOf, type ProjectContainer } from '../../compose/observed.js'
+import { containersOf, hasProcesses, servicesOf, type ProjectContainer } from '../../compose/observed.js'
+import { adviseRemoval, adviseStart, adviseStop } from '../../compose/on-stack/advice.js'
+import { refuseOnStack } from '../../compose/on-stack/deployed.js'
 import { dependenciesOf, inOrder, withDependencies } from '../../compose/order.js'
 import { endProviders } from '../../compose/provider.js'
 import { Report } from '../../compose/report.js'
@@ -14,7 +16,7 @@ import { isOn } from '../../compose/root-flags.js'
 import { replicasOf, startServices, waitUntilReady } from '../../compose/start.js'
 import { removeContainers, stopContainers } from '../../compose/stop.js'
 import { targets, type TargetOptions, type Targets } from '../../compose/target.js'
-import { composeVerb } from '../../compose/verb.js'
+import { composeVerb, type ComposeVerbOptions } from '../../compose/verb.js'
 import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
 import { confirmWarning } from '../../prune.js'
@@ -34,7 +36,7 @@ function onContainers<const T extends FlagTable>(
   summary: string,
   flags: T,
   act: (action: Action<T>) => Promise<void>,
-  options: TargetOptions = {},
+  { onStack, ...options }: TargetOptions & Pick<ComposeVerbOptions<T>, 'onStack'>,
 ): Verb {
   return composeVerb({
     name,
@@ -42,6 +44,7 @@ function onContainers<const T extends FlagTable>(
     usage: '[SERVICE...]',
     maxArgs: Infinity,
     flags,
+    onStack,
     async run({ context, args, flags: values }) {
       const found = await targets(context, args, options)
       await act({ ...found, context, services: args, report: new Report(context, name), flags: values })
@@ -91,7 +94,7 @@ const start = onContainers(
     await startServices(context, report, { name, project, services, containers, containerOf }, flags['wait-timeout'])
     if (flags.wait) await waitUntilReady(context, report, { services, containers }, flags['wait-timeout'])
   },
-  { selects: true },
+  { selects: true, onStack: ({ stack }) => refuseOnStack(stack, `To start it, run "${stack.deploy}".`) },
 )
 
 /** The named services with their dependencies, also those that have no container. All services if none is named. */
@@ -108,7 +111,10 @@ const stop = onContainers(
     await stopContainers(context, containers, report, { timeout: flags.timeout, project, all: true })
     await endProviders(context, project, services, 'stop', report)
   },
-  { selects: true },
+  {
+    selects: true,
+    onStack: ({ stack }) => refuseOnStack(stack, 'To stop a service, use "skep service scale SERVICE=0".'),
+  },
 )
 
 /** The dependencies with which a container is restarted. */
@@ -152,6 +158,13 @@ const restart = onContainers(
       })
     })
   },
+  {
+    async onStack({ context, stack, args, flags }) {
+      const { restartOnStack, warnOfStopFlags } = await import('../../compose/on-stack/restart.js')
+      if (flags.timeout !== undefined) warnOfStopFlags(context)
+      await restartOnStack(context, stack, args, { noDeps: flags['no-deps'] })
+    },
+  },
 )
 
 const kill = onContainers(
@@ -170,25 +183,47 @@ const kill = onContainers(
     if (running.length === 0) context.stderr.write('No container to kill\n')
     await each(running, report, ['Killing', 'Killed'], ({ id }) => context.api.containers.kill(id, flags.signal))
   },
-  { oneOff: true, undeclared: true },
+  {
+    oneOff: true,
+    undeclared: true,
+    async onStack({ context, stack, args, flags: { signal } }) {
+      if (/^((SIG)?KILL|9)$/i.test(signal))
+        refuseOnStack(stack, `It would start a killed task again. ${adviseStop(stack, args)}`)
+      const running = (await targets(context, args, { stack })).containers.filter(hasProcesses)
+      if (running.length === 0) throw new ExitError(1, 'No container to kill')
+      await each(running, new Report(context, 'kill'), ['Killing', 'Killed'], ({ id }) =>
+        context.api.containers.kill(id, signal),
+      )
+    },
+  },
 )
 
-const pause = onContainers('pause', 'Freeze the processes of services', {}, ({ context, containers, report }) =>
-  each(
-    containers.filter(({ running }) => running),
-    report,
-    [undefined, 'Paused'],
-    ({ id }) => context.api.containers.pause(id),
-  ),
+const pause = onContainers(
+  'pause',
+  'Freeze the processes of services',
+  {},
+  ({ context, containers, report }) =>
+    each(
+      containers.filter(({ running }) => running),
+      report,
+      [undefined, 'Paused'],
+      ({ id }) => context.api.containers.pause(id),
+    ),
+  { onStack: ({ stack, args }) => refuseOnStack(stack, `Its tasks cannot be paused. ${adviseStop(stack, args)}`) },
 )
 
-const unpause = onContainers('unpause', 'Let frozen services run again', {}, ({ context, containers, report }) =>
-  each(
-    containers.filter(({ running }) => running),
-    report,
-    [undefined, 'Unpaused'],
-    ({ id }) => context.api.containers.unpause(id),
-  ),
+const unpause = onContainers(
+  'unpause',
+  'Let frozen services run again',
+  {},
+  ({ context, containers, report }) =>
+    each(
+      containers.filter(({ running }) => running),
+      report,
+      [undefined, 'Unpaused'],
+      ({ id }) => context.api.containers.unpause(id),
+    ),
+  { onStack: ({ stack, args }) => refuseOnStack(stack, `Its tasks cannot be paused. ${adviseStart(stack, args)}`) },
 )
 
 const rm = onContainers(
@@ -214,7 +249,7 @@ const rm = onContainers(
     else if (!(await confirmWarning(context, question))) return
     await removeContainers(context, wanted, report, { volumes: flags.volumes })
   },
-  { selects: true },
+  { selects: true, onStack: ({ stack, args }) => refuseOnStack(stack, adviseRemoval(stack, args)) },
 )
 
 export const lifecycleVerbs = [start, stop, restart, kill, pause, unpause, rm]

@@ -1,7 +1,8 @@
 import { flag } from '#base/flags.js'
 import { groupBy } from '#base/group.js'
 import { labelOf } from '../../compose/names.js'
-import { containersOf, type ProjectContainer } from '../../compose/observed.js'
+import { containersOf, hasProcesses, type ProjectContainer } from '../../compose/observed.js'
+import { listStackVolumes } from '../../compose/on-stack/volumes.js'
 import { projectName, projectOrName, targets } from '../../compose/target.js'
 import { composeVerb } from '../../compose/verb.js'
 import type { Context } from '../../context.js'
@@ -23,9 +24,10 @@ const stats = composeVerb({
     'no-stream': flag.bool('Print one reading and exit'),
     'no-trunc': flag.bool('Print long values in full'),
   },
-  async run({ context, args, flags }) {
-    const { containers } = await targets(context, args)
-    const ids = containers.filter(({ running }) => flags.all || running).map(({ id }) => id)
+  onStack: 'tasks',
+  async run({ context, args, flags, stack }) {
+    const { containers } = await targets(context, args, { stack })
+    const ids = containers.filter((one) => hasProcesses(one) || (flags.all && !stack)).map(({ id }) => id)
     if (ids.length === 0) return 0
     const words = [
       ...(flags.format === undefined ? [] : ['--format', flags.format]),
@@ -44,11 +46,12 @@ const top = composeVerb({
   usage: '[SERVICES...]',
   maxArgs: Infinity,
   flags: {},
-  async run({ context, args }) {
-    const { containers } = await targets(context, args)
+  onStack: 'tasks',
+  async run({ context, args, stack }) {
+    const { containers } = await targets(context, args, { stack })
     const tables = await Promise.all(
       containers
-        .filter(({ running }) => running)
+        .filter(hasProcesses)
         .sort((a, b) => (a.name < b.name ? -1 : 1))
         .map(async ({ id, service, number }) => {
           const { Titles: titles = [], Processes: processes = [] } = await context.api.containers.top(id)
@@ -107,9 +110,12 @@ const images = composeVerb({
     format: flag.string('Print as "table" or "json"', { default: 'table' }),
     quiet: flag.bool('Print IDs and nothing else', { short: 'q' }),
   },
-  async run({ context, args, flags }) {
+  onStack: 'tasks',
+  async run({ context, args, flags, stack }) {
     const { stdout, clock } = context
-    const containers = await containersOf(context.api, await projectName(context), { services: args, oneOff: true })
+    const containers = stack
+      ? (await targets(context, args, { stack })).containers
+      : await containersOf(context.api, await projectName(context), { services: args, oneOff: true })
     const rows = await Promise.all(containers.map((container) => imageOf(context, container)))
     rows.sort((a, b) => (a.container < b.container ? -1 : 1))
     if (flags.quiet) {
@@ -174,6 +180,7 @@ const ls = composeVerb({
     format: flag.string(listFormatHelp),
     quiet: flag.bool('Print names and nothing else', { short: 'q' }),
   },
+  onStack: 'same',
   async run({ context, flags }) {
     const { name: names = [] } = filterValues(flags.filter)
     const found = await context.api.containers.list({ all: flags.all, filters: { label: [labelOf.project] } })
@@ -215,6 +222,7 @@ const volumes = composeVerb({
   name: 'volumes',
   summary: 'Show volumes with their drivers',
   flags: { format: flag.string(listFormatHelp), quiet: flag.bool('Print names and nothing else', { short: 'q' }) },
+  onStack: async ({ context, flags, stack }) => printListing(context, listStackVolumes(stack), volumeListing, flags),
   async run({ context, flags }) {
     const { name } = await projectOrName(context)
     const found = await context.api.volumes.list({ label: [`${labelOf.project}=${name}`] })

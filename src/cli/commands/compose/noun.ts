@@ -33,6 +33,6 @@ const verbs: readonly Verb[] = [
 ]
 
 export const compose: Noun = {
-  ...noun('compose', 'Run a Compose project on one host, outside the swarm', verbs),
+  ...noun('compose', "Work with this directory's stack, or run its project on one host", verbs),
   flags: composeFlags,
 }

@@ -1,13 +1,23 @@
 import { flag } from '#base/flags.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { AttachedSession } from '../../compose/attached.js'
 import { LogLines } from '../../compose/log-lines.js'
 import { labelOf, shortName } from '../../compose/names.js'
 import type { ProjectContainer } from '../../compose/observed.js'
+import { refuseOnStack } from '../../compose/on-stack/deployed.js'
 import { Report } from '../../compose/report.js'
 import { hasColor } from '../../compose/root-flags.js'
 import { targets } from '../../compose/target.js'
 import { composeVerb } from '../../compose/verb.js'
+import type { Context } from '../../context.js'
 import { timeQuery } from '../../options/formats.js'
+
+function logLinesOf(context: Context, flags: Record<'no-color' | 'no-log-prefix', boolean>): LogLines {
+  return new LogLines(context, {
+    color: !flags['no-color'] && hasColor(context, context.stdout),
+    prefix: !flags['no-log-prefix'],
+  })
+}
 
 export const logs = composeVerb({
   name: 'logs',
@@ -27,15 +37,16 @@ export const logs = composeVerb({
     timestamps: flag.bool('Put the time before each line', { short: 't' }),
     until: flag.string('End at this time ("2026-05-01T09:00:00Z"), or this long ago ("10m")'),
   },
+  async onStack({ context, args, flags, stack }) {
+    const { printStackLogs } = await import('../../compose/on-stack/logs.js')
+    await printStackLogs(context, stack, args, logLinesOf(context, flags), flags)
+  },
   async run({ context, args, flags }) {
     const { name, project, containers } = await targets(context, args)
     const isShown = ({ service, number }: Pick<ProjectContainer, 'service' | 'number'>): boolean =>
       (args.length > 0 || project?.services[service]?.attach !== false) &&
       (flags.index === undefined || number === flags.index)
-    const lines = new LogLines(context, {
-      color: !flags['no-color'] && hasColor(context, context.stdout),
-      prefix: !flags['no-log-prefix'],
-    })
+    const lines = logLinesOf(context, flags)
     const nowMs = context.clock.nowMs()
     const query = {
       tail: flags.tail,
@@ -81,6 +92,11 @@ export const events = composeVerb({
     since: flag.string('Begin at this time ("2026-05-01T08:00:00Z"), or this long ago ("30m")'),
     until: flag.string('End at this time ("2026-05-01T09:00:00Z"), or this long ago ("10m")'),
   },
+  onStack: ({ stack }) =>
+    refuseOnStack(
+      stack,
+      `To watch its containers, run "skep events --all-nodes --filter label=${stackLabel}=${stack.name}".`,
+    ),
   async run({ context, args, flags }) {
     const { name } = await targets(context, args)
     const filters = { type: ['container'], label: [`${labelOf.project}=${name}`] }

@@ -32,6 +32,7 @@ const build = composeVerb({
     ssh: flag.list('Offer an ssh agent to RUN --mount=type=ssh, as "default" or ID[=SOCKET]'),
     'with-dependencies': flag.bool('Include all services that these depend on'),
   },
+  onStack: 'same',
   async run({ context, args, flags }) {
     const selected = await projectOf(context, { services: args, resolveFiles: false })
     const named = Object.entries(selected.services).flatMap(([name, { build: own }]) =>
@@ -72,6 +73,7 @@ const pull = composeVerb({
     policy: flag.string('When to download an image ("missing", "always")'),
     quiet: flag.bool('Show no progress of downloads', { short: 'q' }),
   },
+  onStack: 'same',
   async run({ context, args, flags }) {
     const { services } = await projectOf(context, { services: args, resolveFiles: false })
     const report = new Report(context, 'pull')
@@ -131,6 +133,7 @@ const push = composeVerb({
     'ignore-push-failures': flag.bool('Go on if an image cannot be uploaded'),
     quiet: flag.bool('Show no progress', { short: 'q' }),
   },
+  onStack: 'same',
   async run({ context, args, flags }) {
     const { services } = await projectOf(context, { services: args, resolveFiles: false })
     const { push: pushImage } = await import('../image/noun.js')
@@ -152,6 +155,7 @@ const version = composeVerb({
     format: flag.string('Print as "pretty" or "json"', { short: 'f' }),
     short: flag.bool('Print the number and nothing else'),
   },
+  onStack: 'same',
   run({ context: { stdout }, flags }) {
     stdout.write(
       flags.short

@@ -1,7 +1,9 @@
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { Port } from '#model/engine-api/container.js'
+import { describeOutcome, shortCommit } from '#model/stacks/revision-text.js'
 import type { ProjectContainer } from '../../compose/observed.js'
+import type { DeployedStack } from '../../compose/on-stack/deployed.js'
 import { targets } from '../../compose/target.js'
 import { composeVerb } from '../../compose/verb.js'
 import { filterValues, listFormatHelp, printListing, type Listing } from '../../formatter.js'
@@ -9,7 +11,7 @@ import { ago, ellipsis } from '../../units.js'
 import { shortId } from '#base/short-id.js'
 import { portsText } from '../container/ports-text.js'
 import { withConfiguredFormat } from '../../options/configured.js'
-import { goQuote } from '../../terminal-text.js'
+import { escapeInLines, goQuote } from '../../terminal-text.js'
 
 /** Ports as docker compose has them in JSON. */
 function publishers(ports: readonly Port[] = []) {
@@ -76,6 +78,19 @@ function psListing(project: string, nowMs: number, noTrunc: boolean): Listing<Pr
   }
 }
 
+function withNodes(listing: Listing<ProjectContainer>): Listing<ProjectContainer> {
+  const Node = { header: 'NODE', value: ({ node }: ProjectContainer) => node?.name ?? '' }
+  return { ...listing, columns: { ...listing.columns, Node }, table: [...listing.table, 'Node'] }
+}
+
+/** A tag such as `latest` does not tell which version runs. */
+function describeStack({ name, json }: DeployedStack): string {
+  const revision = json.Revisions.at(-1)
+  if (!revision) return ''
+  const commit = json.Commit === undefined ? '' : `, commit ${shortCommit({ Commit: json.Commit })}`
+  return escapeInLines(`Stack ${name} is at revision ${revision.Number} (${describeOutcome(revision)})${commit}.\n`)
+}
+
 /** `healthy` and the like, from the daemon or, if it is older, from the status. */
 function healthOf({ summary: { Health: health, Status: status = '', State: state } }: ProjectContainer): string {
   if (state !== 'running') return ''
@@ -100,11 +115,12 @@ export const ps = composeVerb({
       'Show only containers in this state (created, running, paused, restarting, removing, exited, dead)',
     ),
   },
-  async run({ context, args, flags }) {
+  onStack: 'tasks',
+  async run({ context, args, flags, stack }) {
     const { status: filtered = [], ...others } = filterValues(flags.filter === undefined ? [] : [flags.filter])
     for (const name of Object.keys(others)) throw invalid(`unknown filter ${name}`)
     const states = [...flags.status, ...filtered]
-    const { name, containers } = await targets(context, args, { oneOff: flags.all, undeclared: flags.orphans })
+    const { name, containers } = await targets(context, args, { oneOff: flags.all, undeclared: flags.orphans, stack })
     const shown = containers
       .filter(({ running, summary }) =>
         states.length > 0 ? states.includes(summary.State ?? '') : flags.all || running,
@@ -118,10 +134,12 @@ export const ps = composeVerb({
       context.stdout.write([...new Set(shown.map(({ service }) => `${service}\n`))].join(''))
       return
     }
-    const listing = psListing(name, context.clock.nowMs(), flags['no-trunc'])
+    const ofProject = psListing(name, context.clock.nowMs(), flags['no-trunc'])
+    const listing = stack ? withNodes(ofProject) : ofProject
     const { format } = withConfiguredFormat(context, 'psFormat', flags)
     if (format !== 'json') {
       printListing(context, shown, listing, { format })
+      if (stack && format === undefined) context.stderr.write(describeStack(stack))
       return
     }
     for (const one of shown) {

@@ -26,6 +26,7 @@ export const publish = composeVerb({
     'with-env': flag.bool("Upload the project's env files too"),
     yes: flag.bool('Go ahead without asking', { short: 'y' }),
   },
+  onStack: 'same',
   async run({ context, args: [reference = ''], flags }) {
     const project = await projectOf(context, { profiles: ['*'], resolveFiles: false, warnsOfClusterKeys: true })
     const services = Object.entries({ ...project.services, ...project.jobs })

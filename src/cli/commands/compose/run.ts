@@ -17,6 +17,7 @@ import { refuseDockerWriters } from '../../compose/docker-writers.js'
 import { ensureImages } from '../../compose/images.js'
 import { joinName, labelOf, serviceLabels } from '../../compose/names.js'
 import { containersOf } from '../../compose/observed.js'
+import { refuseOnStack } from '../../compose/on-stack/deployed.js'
 import { startProviders } from '../../compose/provider.js'
 import { Report } from '../../compose/report.js'
 import { refuseMissingExternals } from '../../compose/resources.js'
@@ -67,6 +68,9 @@ export const run = composeVerb({
     volumes: flag.list('The old name of --volume', { hidden: true }),
     workdir: flag.string('Directory in which the command starts', { short: 'w' }),
   },
+  startsProject: true,
+  onStack: ({ stack, args: [key = ''] }) =>
+    refuseOnStack(stack, `Use "skep service run ${stack.name}_${key} COMMAND".`),
   async run({ context: given, args: [name = '', ...command], flags, given: set }) {
     const context = flags.quiet
       ? (Object.create(given, { nounFlags: { value: { ...given.nounFlags, progress: 'quiet' } } }) as Context)

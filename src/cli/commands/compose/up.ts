@@ -3,6 +3,7 @@ import { flag, type FlagValues } from '#base/flags.js'
 import { AttachedSession } from '../../compose/attached.js'
 import { createAll, createFlags, defaultCreateFlags, type Made } from '../../compose/create.js'
 import { LogLines } from '../../compose/log-lines.js'
+import { refuseSecondCopy } from '../../compose/on-stack/advice.js'
 import { Report } from '../../compose/report.js'
 import { hasColor, isDryRun, isOn } from '../../compose/root-flags.js'
 import { waitUntilReady } from '../../compose/start.js'
@@ -16,10 +17,20 @@ export const create = composeVerb({
   usage: '[SERVICE...]',
   maxArgs: Infinity,
   flags: createFlags,
+  startsProject: true,
+  onStack: ({ stack }) => refuseSecondCopy(stack),
   async run({ context, args, flags }) {
     await createAll(context, 'create', args, flags)
   },
 })
+
+/** `web=2` */
+function parseScale(text: string): [service: string, count: string] {
+  const [, name = '', count = ''] = /^([^=]+)=(.+)$/.exec(text) ?? []
+  if (name === '') throw invalid(`invalid scale specifier: ${text}`)
+  if (!/^\d+$/.test(count)) throw invalid(`invalid scale specifier: can't parse replica value as int: ${text}`)
+  return [name, count]
+}
 
 export const scale = composeVerb({
   name: 'scale',
@@ -28,13 +39,12 @@ export const scale = composeVerb({
   minArgs: 1,
   maxArgs: Infinity,
   flags: { 'no-deps': flag.bool('Leave out the services that it depends on') },
+  async onStack({ context, args, stack }) {
+    const { scaleOnStack } = await import('../../compose/on-stack/scale.js')
+    await scaleOnStack(context, stack, new Map(args.map(parseScale)))
+  },
   async run({ context, args, flags }) {
-    const services = args.map((text) => {
-      const [, name = '', count = ''] = /^([^=]+)=(.+)$/.exec(text) ?? []
-      if (name === '') throw invalid(`invalid scale specifier: ${text}`)
-      if (!/^\d+$/.test(count)) throw invalid(`invalid scale specifier: can't parse replica value as int: ${text}`)
-      return name
-    })
+    const services = args.map((text) => parseScale(text)[0])
     const { converger, containers } = await createAll(
       context,
       'scale',
@@ -79,6 +89,8 @@ export const up = composeVerb({
   usage: '[SERVICE...]',
   maxArgs: Infinity,
   flags: upFlags,
+  startsProject: true,
+  onStack: ({ stack }) => refuseSecondCopy(stack),
   async run({ context, args, flags, given }) {
     refuseContradictions(flags)
     const removesOrphans = given.has('remove-orphans')
@@ -200,6 +212,8 @@ export const watch = composeVerb({
     prune: flag.bool('Delete the untagged images that a rebuild leaves behind', { default: true }),
     quiet: flag.bool('Show no progress of builds'),
   },
+  startsProject: true,
+  onStack: ({ stack }) => refuseSecondCopy(stack),
   async run({ context, args, flags }) {
     const lines = new LogLines(context, { color: false, prefix: true })
     const project = await projectOf(context, { services: args })

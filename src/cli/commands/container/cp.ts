@@ -4,10 +4,11 @@ import { invalid, kindOf, notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { ContainerPathStat } from '#model/engine-api/container.js'
 import { countedStream, localDestination, printSuccess } from '../../archive/local-copy.js'
-import { verb } from '../../command.js'
+import { commandNamed, verb, type Verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { writeAll } from '../../streams/write-all.js'
 import { withSlashes } from '#sys/portable-files.js'
+import { findServiceInstead } from './meant-service.js'
 
 /** Bits of a mode as in the API, which are the bits of Go's `os.FileMode`. */
 const goDirectory = 2 ** 31
@@ -25,7 +26,7 @@ export const cp = verb({
   topLevel: 'cp',
   summary: 'Copy files into or out of a container',
   details:
-    'In place of the local path, "-" stands for a tar archive on standard input or output. An incoming archive is unpacked into the directory DEST_PATH.',
+    'In place of the local path, "-" stands for a tar archive on standard input or output. An incoming archive is unpacked into the directory DEST_PATH.\n\nIn the directory of a stack, a name that no container has stands for a service, as with "skep compose cp".',
   usage: 'CONTAINER:SRC_PATH DEST_PATH|-\n\tskep cp [OPTIONS] SRC_PATH|- CONTAINER:DEST_PATH',
   minArgs: 2,
   flags: {
@@ -46,10 +47,29 @@ export const cp = verb({
       throw invalid('copying between containers is not supported')
     if (from.container === undefined && to.container === undefined)
       throw invalid('must specify at least one container source')
+    const { own } = (await findServiceInstead(context, from.container ?? to.container ?? '')) ?? {}
+    if (own) {
+      const [source, destination] = [from, to].map(({ container, path }) =>
+        container === undefined ? path : `${own.key}:${path}`,
+      )
+      return copyOnStack(context, own.stack.name, choice, [source ?? '', destination ?? ''])
+    }
     if (from.container !== undefined) await fromContainer(context, from.container, from.path, destination, choice)
     else await toContainer(context, source, to.container ?? '', to.path, choice)
+    return 0
   },
 })
+
+/** A service's files are copied as `compose cp` does it, so that each replica gets them. */
+async function copyOnStack(context: Context, stack: string, choice: Choice, paths: readonly string[]): Promise<number> {
+  const [{ compose }, { rootFlags }] = await Promise.all([
+    import('../compose/noun.js'),
+    import('../../compose/root-flags.js'),
+  ])
+  const named = Object.create(context, { nounFlags: { value: { ...rootFlags(context), 'project-name': stack } } })
+  const words = [...(choice.archive ? ['--archive'] : []), ...(choice.followLink ? ['--follow-link'] : []), '--']
+  return (commandNamed(compose.commands, 'cp') as Verb).invoke(named as Context, [...words, ...paths], 'skep cp')
+}
 
 /** `CONTAINER:PATH`, or a local path: absolute, beginning with a dot, or without a colon. */
 function splitArgument(argument: string): { container: string | undefined; path: string } {

@@ -6,6 +6,8 @@ import { ExitError } from '../../errors.js'
 import { environmentOf } from '../../options/key-value.js'
 import { runSession, followSize, terminalSize } from '../../streams/session.js'
 import { detachKeysOf } from '../../options/configured.js'
+import { pickTask } from '../service/running-task.js'
+import { onContainerOrService } from './meant-service.js'
 
 export const execFlags = {
   detach: flag.bool('Start the command and return at once', { short: 'd' }),
@@ -23,12 +25,29 @@ export const exec = verb({
   name: 'exec',
   topLevel: 'exec',
   summary: 'Start another process inside a container that runs',
-  usage: 'CONTAINER COMMAND [ARG...]',
+  details:
+    'A name that no container has stands for a service, such as "web" in the directory of a stack. As with "skep compose exec", the command then gets your input, and a terminal if you have one.',
+  usage: 'CONTAINER|SERVICE COMMAND [ARG...]',
   minArgs: 2,
   maxArgs: Infinity,
   interspersed: false,
   flags: execFlags,
-  run: ({ context, args: [ref = '', ...command], flags }) => runExec(context, ref, command, flags),
+  run: ({ context, args: [ref = '', ...command], flags, given }) =>
+    onContainerOrService(
+      context,
+      ref,
+      () => runExec(context, ref, command, flags),
+      async ({ service, own }) => {
+        const task = own
+          ? (await (await import('../../compose/on-stack/tasks.js')).runningTasks(context, own.stack, own.key))[0]?.id
+          : await pickTask(context, service.Spec?.Name ?? ref)
+        const interactive = flags.interactive || !given.has('interactive')
+        const wantsTty = given.has('tty') ? flags.tty : !given.has('interactive') && !flags.detach
+        // A terminal would change the bytes of a dump on their way in or out.
+        const tty = wantsTty && context.stdin.isTTY === true && context.stdout.isTTY === true
+        return runExec(context, task ?? ref, command, { ...flags, interactive, tty })
+      },
+    ),
 })
 
 /** Runs a command in a container and returns its exit code. */

@@ -5,6 +5,7 @@ import type { Context } from '../../context.js'
 import { forEachArgument } from '../../each.js'
 import { errorText } from '../../errors.js'
 import { confirmWarning, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
+import { onContainerOrService } from './meant-service.js'
 
 type Containers = Context['api']['containers']
 
@@ -48,9 +49,31 @@ export const stop = each(
   stopFlags,
   (containers, ref, flags) => containers.stop(ref, stopOptions(flags)),
 )
-export const restart = each('restart', 'Stop containers and start them again', stopFlags, (containers, ref, flags) =>
-  containers.restart(ref, stopOptions(flags)),
-)
+export const restart = verb({
+  name: 'restart',
+  topLevel: 'restart',
+  summary: 'Stop containers and start them again',
+  details:
+    'A name that no container has stands for a service, such as "web" in the directory of a stack. Its tasks restart in a rolling update.',
+  usage: 'CONTAINER|SERVICE [CONTAINER|SERVICE...]',
+  minArgs: 1,
+  maxArgs: Infinity,
+  flags: stopFlags,
+  run: ({ context, args, flags, given }) =>
+    forEachArgument(context, args, async (ref) => {
+      await onContainerOrService(
+        context,
+        ref,
+        () => context.api.containers.restart(ref, stopOptions(flags)),
+        async ({ service, own }) => {
+          const { restartInWaves, restartOnStack, warnOfStopFlags } = await import('../../compose/on-stack/restart.js')
+          if (given.size > 0) warnOfStopFlags(context)
+          await (own ? restartOnStack(context, own.stack, [own.key]) : restartInWaves(context, [[service]]))
+        },
+      )
+      return ref
+    }),
+})
 export const kill = each(
   'kill',
   'End containers at once, or send them a signal',

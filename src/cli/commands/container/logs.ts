@@ -1,4 +1,4 @@
-import { invalid, kindOf } from '#base/errors.js'
+import { invalid } from '#base/errors.js'
 import { flag, parseFlags } from '#base/flags.js'
 import { verb } from '../../command.js'
 import { timeQuery } from '../../options/formats.js'
@@ -6,15 +6,14 @@ import { findNamedLogs, type NamedLogs } from '../../service-logs/by-name.js'
 import { logFlags } from '../../service-logs/flags.js'
 import { printMergedLogs } from '../../service-logs/merged.js'
 import { writeOutput } from '../../streams/write-all.js'
-
-/** A name such as `db` or `cafe` is also the beginning of a container's id now and then. */
-const couldBeShortId = (ref: string): boolean => /^[a-f][0-9a-f]{0,5}$/.test(ref)
+import { couldBeShortId, mayBeNoContainer } from './meant-service.js'
 
 export const logs = verb({
   name: 'logs',
   topLevel: 'logs',
   summary: 'Print what a container, stack or service has logged',
-  details: 'A name that no container has stands for a stack, or else for a service. Their logs are merged by time.',
+  details:
+    "A name that no container has stands for a stack, or else for a service, which may have its name from this directory's Compose file. Their logs are merged by time.",
   usage: 'CONTAINER|STACK|SERVICE',
   minArgs: 1,
   flags: {
@@ -38,9 +37,7 @@ export const logs = verb({
     try {
       container = await containers.inspect(ref, { task: true })
     } catch (thrown) {
-      // A short id may be ambiguous, and deployers may read only the logs of their stacks.
-      const mayBeOther = ['notFound', 'invalid', 'forbidden'].includes(kindOf(thrown))
-      const named = mayBeOther ? await findNamedLogs(context, ref) : undefined
+      const named = mayBeNoContainer(thrown) ? await findNamedLogs(context, ref) : undefined
       if (!named) throw thrown
       return printNamed(named)
     }

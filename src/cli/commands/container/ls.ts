@@ -75,7 +75,7 @@ export const ls = verb({
     'no-trunc': flag.bool('Print long values in full'),
     size: flag.bool('Add the disk space that each container takes', { short: 's' }),
   },
-  run({ context, flags: given }) {
+  async run({ context, flags: given, given: set }) {
     const flags = given['all-nodes'] ? given : withConfiguredFormat(context, 'psFormat', given)
     const limit = flags.latest && flags.last === -1 ? 1 : flags.last
     // Only if they are shown, because the daemon reads every file for the sizes.
@@ -86,7 +86,7 @@ export const ls = verb({
       ...(limit > 0 && { limit, all: true }),
       ...(size && { size }),
     }
-    return showAnswers(
+    const code = await showAnswers(
       context,
       flags,
       (api) => api.containers.list(query),
@@ -96,6 +96,9 @@ export const ls = verb({
         printNodeListing(context, answers, (containers) => containers, { ...listing, table }, flags)
       },
     )
+    if (set.size === 0 && context.stdout.isTTY)
+      await (await import('../../compose/on-stack/ps-note.js')).pointToStack(context)
+    return code
   },
 })
 

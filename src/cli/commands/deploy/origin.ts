@@ -80,7 +80,7 @@ function sharesNoService({ services, namesFiles, present }: OriginFacts): boolea
 }
 
 /** Two clones on one machine may be staging and production. A laptop's host name may change with its network. */
-function isSameProject(one: StackOriginJson, other: StackOriginJson): boolean {
+export function isSameProject(one: StackOriginJson, other: StackOriginJson): boolean {
   if (one.Machine !== other.Machine && one.Repository && other.Repository) return one.Repository === other.Repository
   return one.Directory === other.Directory
 }

@@ -3,13 +3,13 @@ import { invalid, kindOf, notFound, StatusError } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { goDuration } from '#base/human-duration.js'
 import { buildLogsSince, describeBuildResult, type BuildJson } from '#model/stacks/source-build.js'
-import { checkStackName } from '#model/stacks/stack.js'
 import { shortCommit } from '#model/stacks/stack-source.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
 import { escapeControls, escapeInLines } from '../../terminal-text.js'
 import { ago, ellipsis } from '../../units.js'
+import { stackAndDetailOf } from '../../stack/own-stack/argument.js'
 
 const pollMs = 500
 /** `--follow` outlasts the election of a leader. */
@@ -21,16 +21,15 @@ export const buildLog = verb({
   summary: 'Show the log of a build of a followed stack, or list its builds',
   details:
     "Without COMMIT, it shows the newest build. COMMIT is the beginning of a commit's hash, or a build's ID from --list. Stored variables, the token and registry logins are hidden.",
-  usage: 'STACK [COMMIT]',
-  minArgs: 1,
+  usage: '[STACK] [COMMIT]',
   maxArgs: 2,
   flags: {
     follow: flag.bool('Follow the log until the build ends', { short: 'f' }),
     format: flag.string(listFormatHelp),
     list: flag.bool('List the last 20 builds with their results', { short: 'l' }),
   },
-  async run({ context, args: [stack = '', ref = ''], flags }) {
-    checkStackName(stack)
+  async run({ context, args, flags }) {
+    const [stack, ref = ''] = await stackAndDetailOf(context, args, /^(\d+|[0-9a-f]{4,})$/)
     if (flags.list && flags.follow) throw invalid('--list and --follow cannot be used together')
     if (flags.format !== undefined && !flags.list) throw invalid('--format needs --list')
     const { Builds: all } = await context.api.stacks.inspectSource(stack)

@@ -11,6 +11,7 @@ import { deployStack } from '../../stack/deploy.js'
 import { configText } from '../../stack/config.js'
 import { warnOfFile } from '../../stack/file-warnings.js'
 import type { StackFile } from '../../stack/load.js'
+import { findStackOfFiles } from '../../stack/own-stack/resolve.js'
 import { readSettingsOf, readStackFile } from '../../stack/read-file.js'
 import { warnOfUnreachableSites } from '../../unreachable-sites.js'
 
@@ -47,11 +48,12 @@ export const deploy = verb({
     ),
     'with-registry-auth': flag.bool('Give the nodes your registry login, so that they can pull private images'),
   },
-  async run({ context, args: [given], flags, given: givenFlags }) {
-    if (given !== undefined) checkStackName(given)
+  async run({ context, args: [named], flags, given: givenFlags }) {
+    if (named !== undefined) checkStackName(named)
     const resolveImage = resolutions.find((one) => one === flags['resolve-image'])
     if (!resolveImage) throw invalid(`Invalid option ${flags['resolve-image']} for flag --resolve-image`)
     if (flags.lifetime !== undefined) await checkLifetime(context, flags.lifetime)
+    const given = named ?? (await findStackOfFiles(context, pathsOf(flags['compose-file']), flags['env-file']))
     const project = await load(context, flags, true, given)
     const stack = given ?? (project.environment.get('COMPOSE_PROJECT_NAME') || project.name)
     if (stack === undefined)
@@ -103,14 +105,15 @@ async function checkLifetime({ api }: Context, text: string): Promise<void> {
     throw new StatusError('unsupported', `--lifetime needs skep ${lifetimesSince} on all managers: upgrade them first`)
 }
 
+const pathsOf = (files: readonly string[]): string[] => files.flatMap((one) => one.split(','))
+
 function load(
   context: Context,
   { 'compose-file': files, 'env-file': envFiles }: Record<'compose-file' | 'env-file', readonly string[]>,
   interpolate: boolean,
   stack?: string,
 ): Promise<StackFile> {
-  const paths = files.flatMap((one) => one.split(','))
-  return readStackFile(context, paths, { ...readSettingsOf(context), envFiles, interpolate, stack })
+  return readStackFile(context, pathsOf(files), { ...readSettingsOf(context), envFiles, interpolate, stack })
 }
 
 function warn({ stderr }: Context, sentences: readonly string[]): void {

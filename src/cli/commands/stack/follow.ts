@@ -6,7 +6,6 @@ import { findHostKeys } from '#model/stacks/host-keys.js'
 import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
 import type { SourceChangeJson } from '#model/stacks/source-requests.js'
 import { defaultsSince } from '#model/stacks/stack-defaults.js'
-import { checkStackName } from '#model/stacks/stack.js'
 import { exec } from '#sys/exec.js'
 import { readTextFile, readTextStream } from '#sys/read-text.js'
 import { verb } from '../../command.js'
@@ -19,6 +18,7 @@ import { findStack } from '../../stack/defaults.js'
 import { commitVariable } from '../../stack/commit-variable.js'
 import { describeWaitingPlan, reportSync } from '../../stack/source-report.js'
 import { formatSource } from '../../stack/source-view.js'
+import { stackAndDetailOf, stackNameOf, stackNamesOf } from '../../stack/own-stack/argument.js'
 
 const syncFlags = {
   detach: flag.bool('Return at once, while the deployment continues in the background', { short: 'd' }),
@@ -40,8 +40,7 @@ export const follow = verb({
     'A commit may have 1 GiB, 100,000 files and 20 submodules, and its builds may take an hour. Submodules on other hosts, and a URL that a deployer gives, need the grant "--allow Download=HOST". Git LFS, git-crypt and build.ssh are not supported.',
     exitCodes,
   ].join('\n\n'),
-  usage: 'STACK [URL]',
-  minArgs: 1,
+  usage: '[STACK] [URL]',
   maxArgs: 2,
   flags: {
     branch: flag.string("Branch to follow (default: the repository's default branch)", { short: 'b' }),
@@ -57,8 +56,8 @@ export const follow = verb({
     username: flag.string('User name for the access token (default: from the URL)', { short: 'u' }),
     ...syncFlags,
   },
-  async run({ context, args: [stack = '', url], flags }) {
-    checkStackName(stack)
+  async run({ context, args, flags }) {
+    const [stack, url] = await stackAndDetailOf(context, args, /[:/]/)
     const address = url === undefined ? undefined : parseRepositoryAddress(url)
     const password = flags['password-stdin'] ? await tokenFrom(context, 'token') : undefined
     if (password === '') throw invalid('the token on standard input is empty')
@@ -96,13 +95,11 @@ export const unfollow = verb({
   summary: 'Stop following the repositories of stacks',
   details:
     'The services keep running. The token and the deploy key are deleted. A stack that has been deployed keeps its stored variables for the next "stack follow". A protected stack refuses this, and a held stack allows it only to admins.',
-  usage: 'STACK [STACK...]',
-  minArgs: 1,
+  usage: '[STACK...]',
   maxArgs: Infinity,
   flags: {},
-  run({ context, args }) {
-    args.forEach(checkStackName)
-    return forEachArgument(context, args, async (stack) => {
+  async run({ context, args }) {
+    return forEachArgument(context, await stackNamesOf(context, args), async (stack) => {
       await context.api.stacks.unfollow(stack)
       return stack
     })
@@ -113,16 +110,16 @@ export const sync = verb({
   name: 'sync',
   summary: "Look for a new commit in a stack's repository now, and deploy it",
   details: `It also tries a commit again that could not be built or was refused. ${exitCodes}`,
-  usage: 'STACK',
-  minArgs: 1,
+  usage: '[STACK]',
+  maxArgs: 1,
   flags: {
     force: flag.bool(
       'Build and deploy the commit even if it was deployed before, has failed or was rolled back. It undoes changes made by hand',
     ),
     ...syncFlags,
   },
-  async run({ context, args: [stack = ''], flags }) {
-    checkStackName(stack)
+  async run({ context, args: [named], flags }) {
+    const stack = await stackNameOf(context, named)
     return reportSync(context, stack, await context.api.stacks.sync(stack, flags.force), flags)
   },
 })
@@ -131,15 +128,15 @@ export const approve = verb({
   name: 'approve',
   summary: 'Show the plan of a commit that waits for approval, and deploy it',
   details: exitCodes,
-  usage: 'STACK',
-  minArgs: 1,
+  usage: '[STACK]',
+  maxArgs: 1,
   flags: {
     'if-plan': flag.string('Approve only the plan with this ID, as printed by "skep stack source"'),
     yes: flag.bool('Go ahead without asking', { short: 'y' }),
     ...syncFlags,
   },
-  async run({ context, args: [stack = ''], flags }) {
-    checkStackName(stack)
+  async run({ context, args: [named], flags }) {
+    const stack = await stackNameOf(context, named)
     const { api, stdin, stdout } = context
     const source = await api.stacks.inspectSource(stack)
     if (source.State !== 'waiting for approval')
@@ -154,11 +151,11 @@ export const approve = verb({
 export const source = verb({
   name: 'source',
   summary: 'Show the repository that a stack follows, which commit runs, and what became of the newest one',
-  usage: 'STACK',
-  minArgs: 1,
+  usage: '[STACK]',
+  maxArgs: 1,
   flags: {},
-  async run({ context, args: [stack = ''] }) {
-    checkStackName(stack)
+  async run({ context, args: [named] }) {
+    const stack = await stackNameOf(context, named)
     context.stdout.write(formatSource(stack, await context.api.stacks.inspectSource(stack), context.clock.nowMs()))
   },
 })

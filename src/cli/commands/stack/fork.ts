@@ -9,6 +9,7 @@ import { confirm } from '../../stack/consent.js'
 import { describeRestoreProof } from '../../stack/follow-restore.js'
 import { listStackServices } from '../../stack/names.js'
 import { escapeInLines } from '../../terminal-text.js'
+import { stackNameOf } from '../../stack/own-stack/argument.js'
 import { readVariables } from './follow.js'
 
 export const fork = verb({
@@ -16,8 +17,8 @@ export const fork = verb({
   summary: 'Start a sealed copy of a stack, with its data of this moment',
   details:
     'The original keeps serving. The fork reaches nobody, and only "port-forward", "exec" and "logs" reach it, unless a flag opens it. "skep deploy NAME" in the original\'s project tries a new version on it. It asks if the fork would lack data, or gets a way out.',
-  usage: 'STACK NAME',
-  minArgs: 2,
+  usage: '[STACK] NAME',
+  minArgs: 1,
   maxArgs: 2,
   flags: {
     egress: flag.list('Let this service connect to the outside', { valueName: 'service' }),
@@ -28,9 +29,10 @@ export const fork = verb({
     ),
     yes: flag.bool('Answer each question with yes', { short: 'y' }),
   },
-  async run({ context, args: [original = '', stack = ''], flags }) {
+  async run({ context, args, flags }) {
     const { api, stdout } = context
-    for (const name of [original, stack]) checkStackName(name)
+    const [original, stack] = [await stackNameOf(context, args.at(-2)), args.at(-1) ?? '']
+    checkStackName(stack)
     const request = {
       From: original,
       Http: [...flags.http],

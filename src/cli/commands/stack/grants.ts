@@ -17,6 +17,7 @@ import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
 import { checkRights } from '../../rights.js'
 import { naturalOrder } from '../../table.js'
 import { escapeControls } from '../../terminal-text.js'
+import { stackNameOf } from '../../stack/own-stack/argument.js'
 
 const kindFlags = {
   path: flag.list('Host path to bind-mount, not including paths below it (PATH[:ro])'),
@@ -46,10 +47,11 @@ export const grant = verb({
   summary: 'Allow a stack to use host paths, ports, routes or shared objects',
   details:
     'Grants apply to users with the role deployer, and to followed commits and images. In STACK and in names, * is a wildcard. The stack need not exist. Warns of a grant that can make a deployer root, or takes something from another stack.',
-  usage: 'STACK',
-  minArgs: 1,
+  usage: '[STACK]',
+  maxArgs: 1,
   flags: kindFlags,
-  async run({ context, args: [stack = ''], flags }) {
+  async run({ context, args: [pattern], flags }) {
+    const stack = pattern ?? (await stackNameOf(context, undefined))
     const added = grantsIn(flags)
     if (added.length === 0) throw invalid('name what to grant, as in --port 8080. "skep stack grants" lists the grants')
     await context.api.stacks.changeGrants({ Stack: stack, Add: added })
@@ -78,10 +80,11 @@ export const revoke = verb({
   name: 'revoke',
   summary: 'Revoke grants from a stack',
   details: 'Running services are not changed. Deployers cannot update them until they remove what was revoked.',
-  usage: 'STACK',
-  minArgs: 1,
+  usage: '[STACK]',
+  maxArgs: 1,
   flags: { ...kindFlags, all: flag.bool('Revoke all grants of exactly this name or pattern') },
-  async run({ context, args: [stack = ''], flags }) {
+  async run({ context, args: [pattern], flags }) {
+    const stack = pattern ?? (await stackNameOf(context, undefined))
     const { stacks } = context.api
     // Users get only their own stacks' grants.
     if (flags.all) await checkRights(context, 'admin')

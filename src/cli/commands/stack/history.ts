@@ -9,7 +9,6 @@ import {
   withoutStack,
 } from '#model/stacks/revision-text.js'
 import type { RevisionDetailsJson, RevisionJson } from '#model/stacks/stack-history.js'
-import { checkStackName } from '#model/stacks/stack.js'
 import { describeRevisionMessage, failureOfRevisionJson } from '#model/monitoring/failure-of-json.js'
 import { outputOf } from '#model/monitoring/failure.js'
 import { describeRecheck } from '#model/stacks/recheck.js'
@@ -20,22 +19,22 @@ import { ExitError } from '../../errors.js'
 import { listFormatHelp, printListing, printOne, type Listing } from '../../formatter.js'
 import { ago, ellipsis, goTime } from '../../units.js'
 import { escapeInLines } from '../../terminal-text.js'
+import { stackAndDetailOf } from '../../stack/own-stack/argument.js'
 
 const summaryLengthMax = 60
 
 export const history = verb({
   name: 'history',
   summary: 'List the revisions of a stack, or show what one changed',
-  usage: 'STACK [REVISION]',
-  minArgs: 1,
+  usage: '[STACK] [REVISION]',
   maxArgs: 2,
   flags: {
     format: flag.string(listFormatHelp),
     'no-trunc': flag.bool('Print long values in full'),
     quiet: flag.bool('Print revision numbers and nothing else', { short: 'q' }),
   },
-  async run({ context, args: [stack = '', number], flags }) {
-    checkStackName(stack)
+  async run({ context, args, flags }) {
+    const [stack, number] = await stackAndDetailOf(context, args, /^\d+$/)
     const { api, clock } = context
     const printRows = (rows: RevisionJson[]) =>
       printListing(context, rows, revisionListing(clock.nowMs(), flags['no-trunc'], rows), flags)

@@ -1,11 +1,11 @@
 import { flag } from '#base/flags.js'
 import { checkHoldReason } from '#model/stacks/stack-hold.js'
-import { checkStackName } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { forEachArgument } from '../../each.js'
+import { stackNamesOf } from '../../stack/own-stack/argument.js'
 
-const stacksArgument = { usage: 'STACK [STACK...]', minArgs: 1, maxArgs: Infinity }
+const stacksArgument = { usage: '[STACK...]', maxArgs: Infinity }
 
 export const hold = verb({
   name: 'hold',
@@ -30,9 +30,8 @@ export const resume = verb({
   run: ({ context, args }) => setHold(context, args, undefined),
 })
 
-function setHold(context: Context, stacks: readonly string[], reason: string | undefined): Promise<number> {
-  stacks.forEach(checkStackName)
-  return forEachArgument(context, stacks, async (stack) => {
+async function setHold(context: Context, stacks: readonly string[], reason: string | undefined): Promise<number> {
+  return forEachArgument(context, await stackNamesOf(context, stacks), async (stack) => {
     await context.api.stacks.setHold(stack, reason)
     return stack
   })

@@ -13,18 +13,18 @@ import {
   retryAfterDefaultSeconds,
   type MissingNodeJson,
 } from '#model/stacks/stack-maintenance.js'
-import { checkStackName } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { escapeControls } from '../../terminal-text.js'
+import { stackNameOf } from '../../stack/own-stack/argument.js'
 
 export const maintenance = verb({
   name: 'maintenance',
   summary: 'Put the HTTP routes of a stack behind a maintenance page, or end that',
   details:
     'Visitors get the page with status 503. Tasks keep running, and published ports stay open. The stack keeps the page of --page, which also answers while a route has no ready task. The command waits for all nodes. It exits with 1 if a node is up and does not follow, although the others do.',
-  usage: 'on|off STACK',
-  minArgs: 2,
+  usage: 'on|off [STACK]',
+  minArgs: 1,
   maxArgs: 2,
   flags: {
     allow: flag.list('Let visitors from this address or subnet pass'),
@@ -33,10 +33,10 @@ export const maintenance = verb({
     ),
     'retry-after': flag.duration('When clients should try again', { default: retryAfterDefaultSeconds * 1e9 }),
   },
-  async run({ context, args: [state = '', stack = ''], flags, given }) {
+  async run({ context, args: [state = '', named], flags, given }) {
     if (state !== 'on' && state !== 'off')
       throw invalid(`${JSON.stringify(state)} is neither on nor off: run "skep stack maintenance on STACK"`)
-    checkStackName(stack)
+    const stack = await stackNameOf(context, named)
     if (state === 'off' && (given.has('allow') || given.has('retry-after')))
       throw invalid('--allow and --retry-after are only for "skep stack maintenance on STACK"')
     const { allowedSubnets, retryAfterSeconds } = checkMaintenanceRules({

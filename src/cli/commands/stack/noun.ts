@@ -26,15 +26,16 @@ import { maintenance } from './maintenance.js'
 import { protect, unprotect } from './protect.js'
 import { rollback } from './rollback.js'
 import { withConfiguredFormat } from '../../options/configured.js'
+import { stackNameOf } from '../../stack/own-stack/argument.js'
 
 const services = verb({
   name: 'services',
   summary: "Show a stack's services with their replicas, images and ports",
-  usage: 'STACK',
-  minArgs: 1,
+  usage: '[STACK]',
+  maxArgs: 1,
   flags: listFlags,
-  async run({ context, args: [stack = ''], flags }) {
-    checkStackName(stack)
+  async run({ context, args: [named], flags }) {
+    const stack = await stackNameOf(context, named)
     const found = await context.api.services.list({
       status: true,
       filters: withStack(filterValues(flags.filter), stack),
@@ -56,11 +57,11 @@ const services = verb({
 const ps = verb({
   name: 'ps',
   summary: "Show where a stack's tasks run, and why earlier ones ended",
-  usage: 'STACK',
-  minArgs: 1,
+  usage: '[STACK]',
+  maxArgs: 1,
   flags: taskFlags,
-  async run({ context, args: [stack = ''], flags }) {
-    checkStackName(stack)
+  async run({ context, args: [named], flags }) {
+    const stack = await stackNameOf(context, named)
     const ids = (await context.api.services.list({ filters: ofStack(stack) })).map(({ ID: id = '' }) => id)
     if (ids.length === 0) await throwNothingFound(context, stack)
     await listTasks(context, flags, { service: ids })
@@ -70,11 +71,11 @@ const ps = verb({
 const logs = verb({
   name: 'logs',
   summary: 'Print what the services of a stack have logged, merged by time',
-  usage: 'STACK',
-  minArgs: 1,
+  usage: '[STACK]',
+  maxArgs: 1,
   flags: logFlags,
-  async run({ context, args: [stack = ''], flags }) {
-    checkStackName(stack)
+  async run({ context, args: [named], flags }) {
+    const stack = await stackNameOf(context, named)
     const found = await context.api.services.list({ filters: ofStack(stack) })
     if (found.length === 0) await throwNothingFound(context, stack)
     await printMergedLogs(context, found.map(serviceSource), flags, stack)

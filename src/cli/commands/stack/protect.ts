@@ -1,12 +1,12 @@
 import { listSome } from '#base/list-some.js'
 import { protectionSince } from '#model/access/protection.js'
 import { isAtLeast } from '#model/release.js'
-import { checkStackName } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { forEachArgument } from '../../each.js'
 import { naturalOrder } from '../../table.js'
 import { escapeControls } from '../../terminal-text.js'
+import { stackNamesOf } from '../../stack/own-stack/argument.js'
 
 export const protect = verb({
   name: 'protect',
@@ -31,16 +31,14 @@ export const protect = verb({
 export const unprotect = verb({
   name: 'unprotect',
   summary: 'End the protection of stacks',
-  usage: 'STACK [STACK...]',
-  minArgs: 1,
+  usage: '[STACK...]',
   maxArgs: Infinity,
   flags: {},
   run: ({ context, args }) => setProtected(context, args, false),
 })
 
-function setProtected(context: Context, stacks: readonly string[], isProtected: boolean): Promise<number> {
-  stacks.forEach(checkStackName)
-  return forEachArgument(context, stacks, async (stack) => {
+async function setProtected(context: Context, stacks: readonly string[], isProtected: boolean): Promise<number> {
+  return forEachArgument(context, await stackNamesOf(context, stacks), async (stack) => {
     await context.api.stacks.setProtected(stack, isProtected)
     return stack
   })

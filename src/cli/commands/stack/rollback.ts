@@ -1,7 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { parseRevision } from '#client/stacks.js'
-import { checkStackName } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
 import { applyChanges, applyFlags, printChanges } from '../../stack/apply.js'
 import { findStack } from '../../stack/defaults.js'
@@ -9,6 +8,7 @@ import { followRollback } from '../../stack/follow-rollback.js'
 import { scopedName } from '../../stack/names.js'
 import { reviewChanges, showsPlan } from '../../stack/review.js'
 import { warnOfUnreachableSites } from '../../unreachable-sites.js'
+import { stackAndDetailOf } from '../../stack/own-stack/argument.js'
 import { rollBackData } from './rollback-data.js'
 
 export const rollback = verb({
@@ -16,8 +16,7 @@ export const rollback = verb({
   summary: 'Roll a stack back to an earlier revision, with its images, configs and secrets',
   details:
     'On a stack of "skep deploy", the command waits until the stack works again, and exits with 1 if it does not. On other stacks it waits only with --detach=false or --timeout.\n\nWith --data, the volumes and bound directories also return to the moment at which the stack left that revision. The command then says which writes it drops, asks, and waits unless --detach is given. It keeps the replaced data, and prints the command that undoes it. Without --data, a stack that was removed in the last two days comes back, with its removed volumes.',
-  usage: 'STACK',
-  minArgs: 1,
+  usage: '[STACK]',
   // A revision in the place where `history` takes it gets a better error than one about the count.
   maxArgs: 2,
   flags: {
@@ -30,8 +29,8 @@ export const rollback = verb({
       valueName: 'revision',
     }),
   },
-  async run({ context, args: [stack = '', misplaced], flags, given }) {
-    checkStackName(stack)
+  async run({ context, args, flags, given }) {
+    const [stack, misplaced] = await stackAndDetailOf(context, args, /^\d+$/)
     if (misplaced !== undefined)
       throw invalid(`'skep stack rollback' takes one stack: to name a revision, write --to ${misplaced}`)
     const { api, stdout } = context

@@ -1,0 +1,32 @@
+/** The commands that do for a stack what a refused verb of Compose does for a project. */
+import { joinWords } from '#base/words.js'
+import { chooseServices, refuseOnStack, type DeployedStack } from './deployed.js'
+
+export function refuseSecondCopy(stack: DeployedStack): never {
+  refuseOnStack(
+    stack,
+    `To make it match its file, run "${stack.deploy}".\nTo run a second copy with data of its own, give that another name with -p.`,
+  )
+}
+
+function commandFor(stack: DeployedStack, verb: string, keys: readonly string[]): string {
+  chooseServices(stack, keys)
+  return `${stack.compose} ${joinWords([verb, ...keys])}`
+}
+
+export function adviseStop(stack: DeployedStack, keys: readonly string[]): string {
+  return `To stop ${keys.length > 0 ? keys.join(', ') : 'it'}, run "${commandFor(stack, 'stop', keys)}".`
+}
+
+export function adviseStart(stack: DeployedStack, keys: readonly string[]): string {
+  return `To start ${keys.length > 0 ? keys.join(', ') : 'it'}, run "${commandFor(stack, 'start', keys)}".`
+}
+
+export function adviseRemoval(stack: DeployedStack, keys: readonly string[], withVolumes = false): string {
+  if (keys.length === 0 && stack.isWhole)
+    return withVolumes
+      ? `To remove it with its data, run "skep stack rm --volumes ${stack.name}".`
+      : `To remove it, run "skep stack rm ${stack.name}".`
+  const names = chooseServices(stack, keys).map(([, { Spec }]) => Spec?.Name ?? '')
+  return `To remove ${names.join(', ')} until the next deployment, run "skep service rm ${names.join(' ')}".`
+}
