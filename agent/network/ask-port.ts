@@ -19,35 +19,48 @@ export interface AskDeps {
   signal?: AbortSignal | undefined
 }
 
-type Reply = PortReply & { location?: string | undefined }
+type Reply = PortReply & { location?: string | undefined; setsCookie?: boolean }
 
-const redirectsMax = 3
+/** Browsers give up after this many. */
+const redirectsMax = 20
 
 /**
  * Opens a connection, and sends the request if there is one. It follows redirects to other paths of the same name,
- * because the first page of many programs only leads to the one that fails.
+ * because the first page of many programs only leads to the one that fails. `mayFollow` says which paths lead visitors to
+ * this program. Without it, that is known only of the first.
  */
 export async function askPort(
   { clock, signal }: AskDeps,
   open: () => Socket,
   first?: WebRequest,
-  mayFollow: (path: string) => boolean = () => true,
+  mayFollow?: (path: string) => boolean,
 ): Promise<PortReply> {
   using limit = new TimeLimit(clock, answerWithinMs, () => new Error('timeout'), signal)
-  for (let [request, count] = [first, 0]; ; count++) {
-    const { location, ...reply } = await askOnce(clock, open(), request, limit.signal)
+  const asked = new Set([first?.path])
+  // A cookie, another scheme or port, or another program behind a path may get a browser out of a loop.
+  let isLikeBrowser = first?.prefix === undefined
+  for (let request = first; ; ) {
+    const { location, setsCookie, ...reply } = await askOnce(clock, open(), request, limit.signal)
     signal?.throwIfAborted()
-    const next = request && count < redirectsMax ? findRedirect(request, { ...reply, location }) : undefined
-    if (!request || !next || !mayFollow(next.pathname)) return reply
-    request = { ...request, path: next.pathname + next.search }
+    const next = request && findRedirect(request, { ...reply, location })
+    if (!request || !next || mayFollow?.(next.pathname) === false) return reply
+    const path = next.pathname + next.search
+    isLikeBrowser &&=
+      !setsCookie && next.origin === urlOf(request).origin && (mayFollow !== undefined || path === first?.path)
+    if (asked.has(path) || asked.size > redirectsMax) return isLikeBrowser ? { ...reply, flaw: 'redirect-loop' } : reply
+    asked.add(path)
+    request = { ...request, path }
   }
 }
 
-function findRedirect({ host, path }: WebRequest, { status = 0, location }: Reply): URL | undefined {
-  const from = `http://${host}${path}`
-  if (status < 300 || status > 399 || location === undefined || !URL.canParse(location, from)) return undefined
+const urlOf = ({ host, path, isHttps }: WebRequest): URL => new URL(`${isHttps ? 'https' : 'http'}://${host}${path}`)
+
+function findRedirect(request: WebRequest, { status = 0, location }: Reply): URL | undefined {
+  if (status < 300 || status > 399 || location === undefined) return undefined
+  const from = urlOf(request)
+  if (!URL.canParse(location, from.href)) return undefined
   const next = new URL(location, from)
-  return /^https?:$/.test(next.protocol) && next.hostname === new URL(from).hostname ? next : undefined
+  return /^https?:$/.test(next.protocol) && next.hostname === from.hostname ? next : undefined
 }
 
 async function askOnce(
@@ -66,7 +79,8 @@ async function askOnce(
     isConnected = true
     return request ? await get(clock, socket, request, signal) : { result: 'accepted' }
   } catch {
-    return { result: signal.aborted ? 'silent' : isConnected ? 'accepted' : 'refused' }
+    if (signal.aborted || !isConnected) return { result: signal.aborted ? 'silent' : 'refused' }
+    return { result: 'accepted', ...(socket.bytesRead === 0 && { flaw: 'empty' }) }
   } finally {
     socket.destroy()
   }
@@ -82,7 +96,7 @@ async function get(
   const headers = {
     Host: host,
     'User-Agent': `skep/${version}`,
-    Accept: '*/*',
+    Accept: 'text/html,*/*;q=0.8',
     ...(isHttps !== undefined && forwardingHeaders(host, isHttps)),
     ...(prefix !== undefined && { 'X-Forwarded-Prefix': prefix }),
   }
@@ -92,7 +106,8 @@ async function get(
   const [response] = (await once(sent.on('error', () => undefined).end(), 'response', { signal })) as [IncomingMessage]
   using limit = new TimeLimit(clock, bodyWithinMs, () => new Error('timeout'), signal)
   await finished(response.resume(), { signal: limit.signal }).catch(() => undefined)
-  return { result: 'answered', status: response.statusCode, location: response.headers.location }
+  const { location, 'set-cookie': cookies } = response.headers
+  return { result: 'answered', status: response.statusCode, location, setsCookie: cookies !== undefined }
 }
 
 /** Without these headers of the proxy, a program would redirect to HTTPS instead of making its page. */

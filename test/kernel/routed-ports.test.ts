@@ -371,6 +371,17 @@ describe('a task with routes', () => {
       await assert.rejects(started, /the route a\.test still answers with status 500 after 20 s/)
     })
 
+    it('is not ready while such a page redirects in a loop', async () => {
+      route('a.test=80')
+      let status = 302
+      const requests = await serve(() => status)
+      const { started, reasonAfter } = await start(byPort([80], { names: ['a.test'], areAwaited: true }))
+      await eventually('the task is asked', () => requests.length > 1)
+      assert.equal(await reasonAfter(19_000), 'waiting for the route a.test: it redirects in a loop')
+      status = 200
+      await started
+    })
+
     it('may answer with status 503 for as long as its port may be closed', async () => {
       route('a.test=80')
       let status = 503

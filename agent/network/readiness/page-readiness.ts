@@ -1,6 +1,6 @@
 import { delay, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
-import { isServerError, isStartingStatus } from '#model/monitoring/site.js'
+import { isServerError, isStartingStatus, type PortReply } from '#model/monitoring/site.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
 import type { AnsweredPages, Task } from '#model/task.js'
 import { patience } from './awaited-port.js'
@@ -14,9 +14,17 @@ const pauseMinMs = 100
 const pauseMaxMs = 2_000
 const pauseShare = 0.25
 
+const isBad = (reply: PortReply | undefined): boolean => isServerError(reply?.status) || reply?.flaw !== undefined
+
+/** Continues "it". */
+function describeReply({ status, flaw }: PortReply): string {
+  if (flaw === 'empty') return 'closes the connection without an answer'
+  return flaw ? 'redirects in a loop' : `answers with status ${status}`
+}
+
 /**
  * Waits until the task answers the pages that the version before has answered, if the managers ask for that. Returns what
- * is known of this version's pages. A server error that stays makes the task late. A page that gives no answer may only be slow, and passes.
+ * is known of this version's pages. A server error, a redirect loop or an empty answer that stays makes the task late. A page that gives no answer may only be slow, and passes.
  */
 export async function waitForPages(
   { clock }: PortReadinessDeps,
@@ -29,27 +37,28 @@ export async function waitForPages(
   let container = await inspect()
   const netns = container.NetworkSettings?.SandboxKey ?? ''
   const startMs = clock.monotonicMs()
-  const statuses = new Map<string, number>()
-  const hasAnswered = (name: string): boolean => statuses.has(name) && !isServerError(statuses.get(name))
+  const replies = new Map<string, PortReply>()
+  const hasAnswered = (name: string): boolean => replies.has(name) && !isBad(replies.get(name))
   const ask = async (page: Page): Promise<void> => {
-    const status = await askPage(clock, netns, page, signal)
-    if (status !== undefined) statuses.set(page.name, status)
+    const reply = await askPage(clock, netns, page, signal)
+    if (reply) replies.set(page.name, reply)
   }
   for (; container.State?.Running; container = await inspect()) {
     const asked = listPages().filter(({ name }) => before.names.includes(name) && !hasAnswered(name))
     await Promise.all(asked.map(ask))
-    const failing = asked.find(({ name }) => isServerError(statuses.get(name)))
-    if (!failing) return { names: before.names.filter(hasAnswered) }
-    const status = statuses.get(failing.name) ?? 0
-    const limitMs = isStartingStatus(status) ? lateAfterMs(task, patience.update) : errorsMaxMs
+    const failing = asked.find(({ name }) => isBad(replies.get(name)))
+    const reply = failing && replies.get(failing.name)
+    if (!failing || !reply) return { names: before.names.filter(hasAnswered) }
+    const limitMs =
+      isStartingStatus(reply.status) || reply.flaw === 'empty' ? lateAfterMs(task, patience.update) : errorsMaxMs
     const waitedMs = clock.monotonicMs() - startMs
     if (waitedMs >= limitMs)
       onProblem(
-        `${failing.title} still answers with status ${status} after ${limitMs / 1e3} s, unlike the version before. ` +
+        `${failing.title} still ${describeReply(reply)} after ${limitMs / 1e3} s, unlike the version before. ` +
           `If that is intended, set the label ${serviceSettings.expectsErrors.label}=true`,
         true,
       )
-    else if (waitedMs >= explainAfterMs) onProblem(`waiting for ${failing.title}: it answers with status ${status}`)
+    else if (waitedMs >= explainAfterMs) onProblem(`waiting for ${failing.title}: it ${describeReply(reply)}`)
     await delay(clock, Math.min(Math.max(waitedMs * pauseShare, pauseMinMs), pauseMaxMs), signal)
   }
   throw unavailable('the program has ended before it answered a request')
@@ -68,8 +77,8 @@ export async function watchLaterPages(
 ): Promise<void> {
   const names = new Set(known.names)
   const ask = async (page: Page): Promise<void> => {
-    const status = await askPage(clock, netns, page, signal)
-    if (status !== undefined && !isServerError(status)) names.add(page.name)
+    const reply = await askPage(clock, netns, page, signal)
+    if (reply && !isBad(reply)) names.add(page.name)
   }
   for (const pauseMs of [0, ...laterLooksMs]) {
     await delay(clock, pauseMs, signal)

@@ -2,7 +2,7 @@ import type { Clock } from '#base/clock.js'
 import { errnoOf } from '#base/errors.js'
 import { httpAddressOf } from '#model/http/http-network.js'
 import { routeAddress, type HttpRoute } from '#model/http/http-route.js'
-import type { WebRequest } from '#model/monitoring/site.js'
+import type { PortReply, WebRequest } from '#model/monitoring/site.js'
 import { requestFor, taskRequestOf } from '#model/monitoring/site-requests.js'
 import { mainAttachmentOf } from '#model/networks/main-network.js'
 import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
@@ -71,18 +71,19 @@ function pageOfPort(published: Published, address: string | undefined): Page[] {
   return [{ name: `:${port}`, title: `port ${port}`, address, port, request, within: '/' }]
 }
 
-/** The status of the task's answer. Undefined if it gives none. Rejects if aborted. */
+/** The task's answer. Undefined if it does not listen, is too slow, or speaks no HTTP. Rejects if aborted. */
 export async function askPage(
   clock: Clock,
   netns: string,
   { address, mainAddress, port, request, within }: Page,
   signal: AbortSignal,
-): Promise<number | undefined> {
+): Promise<PortReply | undefined> {
   const mayFollow = (path: string): boolean => within !== undefined && path.startsWith(within)
   const askAt = (one: string) => askPort({ clock, signal }, () => connectIn(netns, one, port), request, mayFollow)
   try {
-    const reply = await askAt(address)
-    return (reply.result === 'refused' && mainAddress !== undefined ? await askAt(mainAddress) : reply).status
+    const first = await askAt(address)
+    const reply = first.result === 'refused' && mainAddress !== undefined ? await askAt(mainAddress) : first
+    return reply.status !== undefined || reply.flaw ? reply : undefined
   } catch (thrown) {
     // The container has just ended, and its namespace with it.
     if (['ENOENT', 'EINVAL'].includes(errnoOf(thrown) ?? '')) return undefined

@@ -1,3 +1,6 @@
+import { httpRoutesOf, routeAddress } from '#model/http/http-route.js'
+import { routeUrl } from '#model/http/http-settings.js'
+import { addressPrefix, boundAddressOf } from '#model/networks/port-access.js'
 import { taskSpecsEqual } from '#model/schema/equality.js'
 import { UpdateState, type Service } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
@@ -6,6 +9,7 @@ import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { AnsweredPages, Task } from '#model/task.js'
+import { httpSettingsIn } from '../../http/rules/http-settings.js'
 import { isInMaintenance } from '../../stacks/rules/maintenance.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -22,9 +26,27 @@ export function findAnsweredPages(tx: ReadTx, task: Task, others: readonly Task[
     taskSpecsEqual({ ...spec, forceUpdate: task.spec.forceUpdate }, task.spec)
   const service = tx.get('service', task.serviceId)
   const before = last && !isSameVersion(last) ? pagesOf(last) : undefined
-  if (before && before.names.length > 0 && service && isOnTrial(tx, service, task))
-    return { names: before.names, areAwaited: true }
+  if (before && service && isOnTrial(tx, service, task)) {
+    const failing = listFailingPages(tx, service)
+    const names = before.names.filter((name) => !failing.includes(name))
+    if (names.length > 0) return { names, areAwaited: true }
+  }
   return pagesOf(wereReady.find(isSameVersion))
+}
+
+/**
+ * The pages that have failed just before the deployment, as in a program's own maintenance mode. The new version would
+ * never become ready, so nobody could run the command in it that ends that mode.
+ */
+function listFailingPages(tx: ReadTx, { spec, endpoint }: Service): string[] {
+  const sites = tx.get('stack', spec.labels[stackLabel] ?? '')?.revisions.at(-1)?.faultsBefore?.sites ?? []
+  if (sites.length === 0) return []
+  const settings = httpSettingsIn(tx)
+  const routes = httpRoutesOf(spec.labels).filter((route) => sites.includes(routeUrl(route, settings)))
+  const ports = (endpoint?.ports ?? []).filter(({ access, publishedPort }) =>
+    sites.includes(`${addressPrefix(boundAddressOf(access))}${publishedPort}/tcp`),
+  )
+  return [...routes.map(routeAddress), ...ports.map(({ targetPort }) => `:${targetPort}`)]
 }
 
 const pagesOf = (task: Task | undefined): AnsweredPages | undefined => task?.status.container?.listening?.pages

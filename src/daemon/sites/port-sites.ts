@@ -58,7 +58,12 @@ async function checkPort(deps: PortCheckDeps, service: Service, port: PortConfig
   const query = { port: targetPort, request }
   if (!isInMesh || maySleep(service.spec) || sessionPorts.has(targetPort)) return askTasks(deps, service, query)
   const [reply, ofReplica] = await Promise.all([
-    askPort(deps, () => connect(publishedPort, loopback), request),
+    askPort(
+      deps,
+      () => connect(publishedPort, loopback),
+      request,
+      () => true,
+    ),
     findBadReplica(deps, service, query),
   ])
   return ofReplica ?? judgeReply(reply, hasExpectedErrors(labels))

@@ -10,12 +10,14 @@ export const fails = (Detail: string): SiteVerdict => ({ State: 'fails', Detail 
 export const unchecked = (Detail: string): SiteVerdict => ({ State: 'unchecked', Detail })
 
 /** With `expectsErrors`, the user has said that failures are intended. */
-export function judgeReply({ result, status }: PortReply, expectsErrors: boolean): Verdict {
+export function judgeReply({ result, status, flaw }: PortReply, expectsErrors: boolean): Verdict {
   const Status = status === undefined ? {} : { Status: status }
-  if (result === 'accepted' || (result === 'answered' && !isServerError(status)))
+  // A program that speaks another protocol may do that too.
+  if (flaw === 'empty') return unchecked('it closes the connection without an answer')
+  if (result === 'accepted' || (result === 'answered' && !isServerError(status) && !flaw))
     return { State: 'answers', ...Status, Detail: status !== undefined && status >= 400 ? `status ${status}` : '' }
   const cause = {
-    answered: `status ${status}`,
+    answered: flaw ? 'a redirect loop' : `status ${status}`,
     refused: 'the port is closed',
     silent: `timeout after ${answerWithinMs / 1000} s`,
   }[result]

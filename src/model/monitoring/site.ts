@@ -68,6 +68,8 @@ export const isStartingStatus = (status: number | undefined): boolean =>
 export interface PortReply {
   result: 'answered' | 'accepted' | 'refused' | 'silent'
   status?: number | undefined
+  /** Why a browser would show no page: it is redirected for ever, or the connection ends without a byte. Nodes of 0.5.0 omit it. */
+  flaw?: 'redirect-loop' | 'empty' | undefined
 }
 
 /** Has a node connect to a port of one of its containers. */
@@ -86,6 +88,7 @@ export const portQuery = complete<PortQuery>({
 export const portReply = complete<PortReply>({
   result: oneOf('answered', 'accepted', 'refused', 'silent'),
   status: maybe(count),
+  flaw: maybe(oneOf('redirect-loop', 'empty')),
 })
 
 /** `https://shop.example.com`, `port 8080/tcp`, or `sealed route shop.example.com`. */

@@ -129,6 +129,18 @@ describe('what skep says of an operation, and what a visitor gets', function () 
         await expect(trial, trial.deploy({ number: 2 }), 'exit 2, completed, 503 from the proxy')
         await expect(trial, trial.run('stack', 'maintenance', 'off', trial.stack), 'exit 0, completed, 200 version 2')
       },
+      async 'is in its own maintenance mode'(trial) {
+        const runInside = (...command: string[]) => trial.run('service', 'exec', `${trial.stack}_web`, ...command)
+        await trial.prepare(trial.deploy({ number: 1 }))
+        await trial.prepare(runInside('touch', '/data/maintenance'))
+        await expect(trial, trial.deploy({ number: 2 }), 'exit 1, failed, 503 version 2')
+        await trial.prepare(runInside('rm', '/data/maintenance'))
+        assert.equal(await trial.visit(), '200 version 2')
+      },
+      async 'redirected in a loop before'(trial) {
+        await expect(trial, trial.deploy({ number: 1, fault: 'loops' }), 'exit 1, failed, 302 from the proxy')
+        await expect(trial, trial.deploy({ number: 2 }), 'exit 0, completed, 200 version 2')
+      },
       async 'was broken before'(trial) {
         await expect(trial, trial.deploy({ number: 1, fault: 'answers 500' }), 'exit 1, failed, 500 version 1')
         await expect(trial, trial.deploy({ number: 2, fault: 'answers 500' }), 'exit 1, failed, 500 version 2')

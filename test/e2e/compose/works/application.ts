@@ -3,8 +3,8 @@ import type { ImageRecipe } from '../../../support/images/busybox-image.js'
 
 export const faults = ['works', 'exits', 'hangs', 'answers 500', 'cannot reach its database'] as const
 
-/** `401` and `404` are the status of a page that works. */
-export type Fault = (typeof faults)[number] | '401' | '404'
+/** `401` and `404` are the status of a page that works. With `loops`, the page redirects to itself. */
+export type Fault = (typeof faults)[number] | '401' | '404' | 'loops'
 
 /** Only a start reads the fault, so a file that is written later breaks the next start and no running task. */
 const start = `#!/bin/sh
@@ -22,9 +22,11 @@ const page = (version: number): string => `#!/bin/sh
 case $(cat /tmp/fault) in
   hangs) exec sleep 30 ;;
   'answers 500') status=500 ;;
+  loops) printf 'Status: 302 X\\r\\nLocation: /\\r\\n\\r\\n'; exit ;;
   40?) status=$(cat /tmp/fault) ;;
   *) wget -q -O /dev/null http://db/ 2>/dev/null && status=200 || status=503 ;;
 esac
+[ -f /data/maintenance ] && status=503
 printf 'Status: %s X\\r\\nContent-Type: text/plain\\r\\n\\r\\nversion ${version}' $status
 `
 
