@@ -1,9 +1,10 @@
+import { must } from '#base/assert.js'
 import { conflict, StatusError } from '#base/errors.js'
 import { parseDirectoryPlace } from '#model/data/directory-location.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { generalStopCommand, type RestoredVolumes } from '#model/data/volume-backup.js'
-import { volumeLocationId } from '#model/data/volume-location.js'
-import { hasEnded } from '#model/data/volume-move.js'
+import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
+import type { VolumeMove } from '#model/data/volume-move.js'
 import type { NodeId } from '#model/ids.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
 import { taskName } from '#model/task.js'
@@ -14,10 +15,13 @@ import { groupsOn, groupWith } from '../data/moves/groups.js'
 import { findUncleanTarget } from '../data/moves/takeovers.js'
 import { relocateVolumes, type MoveDeps } from '../data/moves/transitions.js'
 import { checkMembersMayStop, findMemberTasks } from '../data/rules/member-restores.js'
+import { openVerdicts } from '../data/rules/failover-subjects.js'
 import { describeMountRemoval } from '../data/rules/mount-removal.js'
 import { findStopCommand } from '../data/rules/stop-command.js'
 import { hasVanished } from '../data/rules/vanished-volumes.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
+import { stackOf } from '../stacks/rules/members.js'
+import { checkTurn } from '../stacks/rules/operations/turns.js'
 import { resolve } from '../store/resolve.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
@@ -31,14 +35,13 @@ export function findVolumeHomes(tx: ReadTx, volume: string): string[] {
   return [...new Set(ofTasks.filter((home) => home.volume === volume).map(({ nodeId }) => nodeId))]
 }
 
-/** The volumes that a restore takes over from other nodes, by their ids. Throws `conflict` if services rule that out. */
+/** The volumes that a restore takes over from other nodes, by their ids. Throws `conflict` if services or other operations rule that out. */
 export function planTakeOver(tx: ReadTx, { volumes, nodeId, backupNodeId }: RestoredVolumes): Map<string, string[]> {
   const target = resolve(tx, 'node', nodeId)
   const bySource = new Map<string, string[]>()
   for (const volume of volumes) {
-    if (!tx.movesOfVolume(volume).every(hasEnded))
-      throw conflict(`volume ${volume} is being moved: wait, or run "skep volume move --cancel ${volume}"`)
     const homes = findVolumeHomes(tx, volume)
+    checkVolumeTurn(tx, volume, [target.id, ...homes])
     if (homes.length === 0 || homes.includes(target.id)) continue
     const sourceId = homes.length === 1 ? homes[0] : homes.find((id) => id === backupNodeId)
     if (sourceId === undefined)
@@ -54,6 +57,18 @@ export function planTakeOver(tx: ReadTx, { volumes, nodeId, backupNodeId }: Rest
   return bySource
 }
 
+/** The restore of a stack may be about to take the volume to a third node. */
+function checkVolumeTurn(tx: ReadTx, volume: string, nodeIds: readonly string[]): void {
+  const stacks = listLocations(tx, [volume]).flatMap(({ serviceId }) => stackOf(tx.get('service', serviceId)) ?? [])
+  const parts = stacks.flatMap((stack) => tx.get('stackRestore', stack)?.parts ?? [])
+  for (const nodeId of new Set([...nodeIds, ...parts.map((part) => part.nodeId)]))
+    checkTurn(tx, 'volume-restore', { stack: stacks[0] ?? '', data: [volume], nodeId })
+}
+
+function listLocations(tx: ReadTx, volumes: readonly string[]): VolumeLocation[] {
+  return volumes.flatMap((name) => tx.byIdPrefix('volumeLocation', volumeLocationId(name), Infinity))
+}
+
 /**
  * Leads the tasks that use the volumes to the node on which they were restored. The former node sets its own aside.
  * With `standbyId`, the node first has to make the volumes of that standby copy. `NODE:/PATH` in place of the volumes
@@ -62,18 +77,29 @@ export function planTakeOver(tx: ReadTx, { volumes, nodeId, backupNodeId }: Rest
 export function recordRestoredVolumes(tx: WriteTx, deps: MoveDeps, restored: RestoredVolumes, standbyId = ''): void {
   const place = parseDirectoryPlace(restored.volumes[0] ?? '')
   if (place) return confirmDirectory(tx, place)
-  for (const [sourceId, volumes] of planTakeOver(tx, restored))
-    recordTakeOver(tx, deps, sourceId, { ...restored, volumes }, standbyId)
+  for (const [sourceId, volumes] of planTakeOver(tx, restored)) {
+    const isJudged = standbyId === '' && isFailover(tx, sourceId, volumes)
+    const move = recordTakeOver(tx, deps, sourceId, { ...restored, volumes }, standbyId)
+    const list = isJudged ? openVerdicts(tx, move) : []
+    if (list.length > 0) tx.update('volumeMove', { ...move, verdicts: { list } })
+  }
 }
 
-/** As `recordRestoredVolumes`, for the volumes of one node, and without its checks. */
+/** Whether the volumes leave a node that is lost. A swarm that was restored has lost all nodes, which is no failover. */
+function isFailover(tx: ReadTx, sourceId: string, volumes: readonly string[]): boolean {
+  const [mark] = listLocations(tx, volumes).flatMap(({ nodeId, restore }) => (nodeId === sourceId && restore) || [])
+  if (mark) return mark.isFailover === true
+  return (tx.get('node', sourceId)?.status.state ?? NodeState.down) === NodeState.down
+}
+
+/** As `recordRestoredVolumes`, for the volumes of one node, and without its checks and verdicts. */
 export function recordTakeOver(
   tx: WriteTx,
   { ids, clock }: MoveDeps,
   sourceId: string,
   { volumes, nodeId, momentMs }: Pick<RestoredVolumes, 'volumes' | 'nodeId' | 'momentMs'>,
   standbyId = '',
-): void {
+): VolumeMove {
   const target = resolve(tx, 'node', nodeId)
   const { slots } = groupWith(groupsOn(tx, sourceId), volumes)
   const move = {
@@ -97,14 +123,14 @@ export function recordTakeOver(
     triedNodeIds: [],
     takeover: { standbyId, momentMs, isSetAside: false, keptAside: [] },
   })
+  return must(tx.get('volumeMove', move.id), 'it was just created')
 }
 
 /** The records of its volumes still have the name of a node that was removed. */
 function findNodeName(tx: ReadTx, nodeId: string, volumes: readonly string[]): string {
   const node = tx.get('node', nodeId)
   if (node) return nodeName(node)
-  const records = volumes.flatMap((name) => tx.byIdPrefix('volumeLocation', volumeLocationId(name), Infinity))
-  return records.find((record) => record.nodeId === nodeId)?.nodeName ?? nodeId
+  return listLocations(tx, volumes).find((record) => record.nodeId === nodeId)?.nodeName ?? nodeId
 }
 
 function checkStopped(tx: ReadTx, sourceId: string, names: readonly string[]): void {

@@ -13,6 +13,7 @@ import { adoptsChanges, unfollowIfRemoved } from './followed-commit.js'
 import { hasDefaults } from './rules/defaults.js'
 import { isSameRevision, memberKinds, membersOf, stackOf } from './rules/members.js'
 import { findFaultsBefore } from './fault-origin.js'
+import { isWatched } from './outcome.js'
 import { closeRevision } from './revision-verdict.js'
 import { dropFormerSnapshots, isRemoved, keepIfRemoved } from './removal.js'
 import { dropOldRevisions, removeStack } from './retention.js'
@@ -119,6 +120,32 @@ export function* recordChanges(tx: WriteTx, origin: Origin, intent: Intent = {})
     if (own) deployed = revision
   }
   return deployed
+}
+
+/**
+ * Gives a stack that runs again on other hosts a revision, which is no version of its own, so that its history gets a new
+ * verdict. A revision that the judge still watches serves as well, unless the transaction has changed its services.
+ */
+export function recordComeback(tx: WriteTx, name: string, { actor, nowMs }: Origin): void {
+  const stored = tx.get('stack', name)
+  const changed = findTouched(tx, undefined).get(name)?.services ?? []
+  if (membersOf(tx, name, 'service').length === 0) return
+  if (!stored && obstacleToHistory(tx.base, name) !== undefined) return
+  const revisions = stored ? [...stored.revisions] : finishSteps(beginHistory(tx, name))
+  const last = must(revisions.pop(), 'a stack with services has a revision')
+  if (stored && isWatched(last) && changed.length === 0) return
+  const number = last.number + 1
+  revisions.push(finishSteps(closeRevision(tx.base, name, last, nowMs)))
+  revisions.push({ number, timeMs: nowMs, actor, cause: 'requests', outcome: 'running', message: '', isScaling: true })
+  finishSteps(writeEntries(tx, tx, { stack: name, revision: number, changed, isWhole: true }))
+  storeRevisions(tx, { id: name, revisions, openUntilMs: 0 })
+}
+
+function storeRevisions(tx: WriteTx, record: Pick<Stack, 'id' | 'revisions' | 'openUntilMs'>): void {
+  const stored = tx.get('stack', record.id)
+  if (stored) tx.update('stack', { ...stored, ...record })
+  else tx.create('stack', record)
+  dropOldRevisions(tx, must(tx.get('stack', record.id), 'the stack was just written'))
 }
 
 /** Why the history of a stack cannot begin. Undefined if it can. */
@@ -234,10 +261,7 @@ function* recordStack(
     isWhole: !joins,
     isRollback: deployment?.rollbackTo !== undefined,
   })
-  const record = { id: name, revisions, openUntilMs: deployment ? 0 : nowMs + burstPauseMs }
-  if (stored) tx.update('stack', { ...stored, ...record })
-  else tx.create('stack', record)
-  dropOldRevisions(tx, must(tx.get('stack', name), 'the stack was just written'))
+  storeRevisions(tx, { id: name, revisions, openUntilMs: deployment ? 0 : nowMs + burstPauseMs })
   return number
 }
 

@@ -7,6 +7,7 @@ import type { Annotations } from '#model/object.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { describeLifetime } from '#model/stacks/stack-lifetime.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { leaveOutOfRecovery } from '../stack-copies/rules/recovery.js'
 import { removalIdOf } from '../stack-copies/rules/removed-stacks.js'
 import { cancelRestore } from '../stack-copies/rules/restores.js'
 import { changesOnlyReplicas, type ServiceChange } from './entries.js'
@@ -76,9 +77,11 @@ export function steerStack(
   const blocker = isRestore ? undefined : findDeploymentBlocker(tx.base, classify(), stack, nowMs)
   refuseFor(blocker && explainActivity(blocker.activity))
   if (membersOf(tx, stack, 'service').length === 0) {
-    // A restore that is still downloading would bring the removed stack back.
-    if (isRemoving) cancelRestore(tx, stack, nowMs)
-    if (isRemoving && tx.get('stackGrants', stack))
+    if (!isRemoving) return
+    // A restore that is still downloading would bring the removed stack back, and so would a recovery.
+    cancelRestore(tx, stack, nowMs)
+    leaveOutOfRecovery(tx, stack)
+    if (tx.get('stackGrants', stack))
       updateStackRow(tx, stack, {
         hold: undefined,
         lifetime: findLifetimeAfterRemoval(tx, stack),

@@ -1,7 +1,13 @@
 import { listSome } from '#base/list-some.js'
 import { boundPathOfMount, boundPathsOf } from '#model/data/bound-paths.js'
 import { directoryLocationPrefix } from '#model/data/directory-location.js'
-import { listBoundParts, partOfMount, partWithin, withVolumeForDirectory } from '#model/data/directory-move.js'
+import {
+  isWithin,
+  listBoundParts,
+  partOfMount,
+  partWithin,
+  withVolumeForDirectory,
+} from '#model/data/directory-move.js'
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { hasEnded, type VolumeMove } from '#model/data/volume-move.js'
@@ -14,6 +20,8 @@ import { replicasShareData } from '#model/stacks/task-groups.js'
 import { isPlaced, isWanted } from '#model/task.js'
 import { matchesPlacement } from '../../orchestrator/rules/placement.js'
 import { replaceTaskSpecs } from '../../specs/rules/replace-task-specs.js'
+import type { Subject } from '../../stacks/rules/operations/activities.js'
+import { explainRefusal } from '../../stacks/rules/operations/turns.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { putDirectoryRecord } from '../locations/directory-recorder.js'
 import { directoryHomeOf } from '../rules/directory-homes.js'
@@ -78,24 +86,29 @@ export function describeNewVolume(
 
 /** Explains why the directory cannot become this volume, with the remedy. Undefined if it can. */
 export function findDirectoryProblem(tx: ReadTx, move: DirectoryMove): string | undefined {
-  const { directory, volume, node } = move
+  const { volume, node } = move
   const name = nodeName(node)
   const users = listDirectoryUsers(tx, move)
   if (users.length === 0) return `no service binds it on ${name}. Take its path from "skep volume copies"`
-  const overlaps = (other: string): boolean =>
-    partWithin(other, directory) !== undefined || partWithin(directory, other) !== undefined
-  const other = [
-    ...users.flatMap((service) => movesConcerning(tx, volumeUserOf(service, 1))),
-    ...tx.movesOfVolume(volume),
-    ...tx.list('volumeMove').filter((one) => one.directory !== undefined && overlaps(one.directory)),
-  ].find((one) => one.id !== move.id && !hasEnded(one))
-  if (other) return `${other.directory ?? other.volumes.join(', ')} is moving already. Wait for that move, or cancel it`
+  const refusal = explainRefusal(tx, 'move', subjectOf(tx, move, users))
+  if (refusal !== undefined) return refusal
   const isMounted = ({ spec }: Service): boolean =>
     spec.task.container?.mounts.some(({ source }) => source === volume) ?? false
   if (tx.list('service').some(isMounted) || tx.byIdPrefix('volumeLocation', volumeLocationId(volume), 1).length > 0)
     return `the swarm has a volume ${volume} already. Choose another name`
   const { labels } = describeNewVolume(tx, move)
   return users.flatMap((service) => findUserProblem(tx, service, move, labels[stackLabel]) ?? [])[0]
+}
+
+/** The services' other volumes count too, because their move would take the tasks away from the directory. */
+function subjectOf(tx: ReadTx, { id, directory, volume, node }: DirectoryMove, users: readonly Service[]): Subject {
+  const overlaps = (other: string): boolean => isWithin(other, directory) || isWithin(directory, other)
+  const moves = [
+    ...users.flatMap((service) => movesConcerning(tx, volumeUserOf(service, 1))),
+    ...tx.movesOfVolume(volume),
+    ...tx.list('volumeMove').filter((one) => one.directory !== undefined && overlaps(one.directory)),
+  ].filter((one) => one.id !== id && !hasEnded(one))
+  return { stack: users[0]?.spec.labels[stackLabel] ?? '', data: [directory, volume], nodeId: node.id, moves }
 }
 
 function findUserProblem(tx: ReadTx, service: Service, move: DirectoryMove, owner?: string): string | undefined {

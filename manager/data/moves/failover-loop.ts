@@ -146,7 +146,8 @@ async function hasNewerCopy(
 
 /** That loop goes on with the newest copy, or says why the tasks wait. */
 function leaveToRestorer(tx: WriteTx, { volumes, sourceId }: PlannedPromotion, nowMs: number): void {
-  const restore = { backupTimeMs: nowMs, targetId: '', status: 'waits for data that is newer than its standby copy' }
+  const status = 'waits for data that is newer than its standby copy'
+  const restore = { backupTimeMs: nowMs, targetId: '', status, isFailover: true }
   for (const record of volumes.flatMap((name) => tx.byIdPrefix('volumeLocation', volumeLocationId(name), Infinity)))
     if (record.nodeId === sourceId && !record.restore) tx.update('volumeLocation', { ...record, restore })
 }

@@ -123,7 +123,8 @@ export function completePhase(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
   if (move.takeover) forgetPromotedCopy(tx, move.takeover.standbyId)
   if (move.phase === 'switched' && move.directory !== undefined) return completeDirectoryMove(tx, deps, move)
   if (move.phase === 'switched') {
-    const list = openVerdicts(tx, move)
+    const isFailover = move.cause === 'promote' || move.cause === 'auto-promote' || move.cause === 'failover'
+    const list = isFailover ? openVerdicts(tx, move) : []
     const ended = { phase: 'done' as const, error: '', endedAtMs: nowMs, uncleanNodeIds: [move.sourceId] }
     return tx.update('volumeMove', { ...move, ...ended, ...(list.length > 0 && { verdicts: { list } }) })
   }

@@ -1,15 +1,14 @@
 /* Finds the stacks and services that a failover is judged by. */
 import type { FailoverVerdict } from '#model/data/failover-verdicts.js'
-import { volumeLocationId } from '#model/data/volume-location.js'
+import type { VolumeLocation } from '#model/data/volume-location.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
-import { hasFailedDisk, NodeState } from '#model/node.js'
+import { hasFailedDisk, NodeState, type Node } from '#model/node.js'
 import { isJobMode, type Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { isWanted } from '#model/task.js'
 import { stackOf } from '../../stacks/rules/members.js'
 import type { ReadTx } from '../../store/store.js'
-import { holdersMax } from './volume-homes.js'
 
 type Subject = Pick<FailoverVerdict, 'kind' | 'name'>
 
@@ -33,15 +32,18 @@ export function reconcileVerdicts(
   return present.flatMap((one) => {
     if (one.verdict.failure || one.verdict.proof) return one
     return subjects.some((subject) => isSameSubject(subject, one))
-      ? { ...one, awaitedVolumes: listAwaitedVolumes(tx, one) }
+      ? { ...one, awaitedVolumes: listAwaitedVolumes(tx, move, one) }
       : []
   })
 }
 
-/** The open verdicts of a move that has just been done. Empty unless it is a failover. */
+/** The open verdicts of a failover that has just been done. */
 export function openVerdicts(tx: ReadTx, move: VolumeMove): FailoverVerdict[] {
-  if (move.cause !== 'promote' && move.cause !== 'auto-promote' && move.cause !== 'failover') return []
-  return listSubjects(tx, move).map((one) => ({ ...one, verdict: {}, awaitedVolumes: listAwaitedVolumes(tx, one) }))
+  return listSubjects(tx, move).map((one) => ({
+    ...one,
+    verdict: {},
+    awaitedVolumes: listAwaitedVolumes(tx, move, one),
+  }))
 }
 
 /** Whether the subject still has a service that is meant to run with the move's volumes. */
@@ -57,25 +59,25 @@ function listSubjects(tx: ReadTx, { services }: VolumeMove): Subject[] {
     .filter((one, at, all) => all.findIndex((other) => isSameSubject(one, other)) === at)
 }
 
-/** Each group of volumes has a failover of its own, and the stack can work only after the last one. */
-function listAwaitedVolumes(tx: ReadTx, subject: Subject): string[] {
+/**
+ * Each group of volumes has a failover of its own, and the stack can work only after the last one. Whoever has restored
+ * one volume may restore any other. After a promotion, only those count that can be promoted too.
+ */
+function listAwaitedVolumes(tx: ReadTx, { cause }: VolumeMove, subject: Subject): string[] {
   const waits = (service: Service | undefined): boolean =>
     service !== undefined &&
     isSameSubject(subjectOf(service), subject) &&
     tx.tasksByService(service.id).some((task) => isWanted(task) && task.status.state < TaskState.assigned)
-  return tx
-    .list('volumeStandby')
-    .filter((standby) => {
-      const primary = tx.get('node', standby.primaryId)
-      const isLost = (primary?.status.state ?? NodeState.down) === NodeState.down || hasFailedDisk(primary)
-      return isLost && tx.get('node', goodCopyOf(standby)?.nodeId ?? '')?.status.state === NodeState.ready
-    })
-    .flatMap(({ primaryId, volumes }) =>
-      volumes.filter((volume) =>
-        tx
-          .byIdPrefix('volumeLocation', volumeLocationId(volume), holdersMax)
-          .some(({ nodeId, serviceId }) => nodeId === primaryId && waits(tx.get('service', serviceId))),
-      ),
-    )
-    .sort()
+  const isLost = (node: Node | undefined): boolean =>
+    (node?.status.state ?? NodeState.down) === NodeState.down || hasFailedDisk(node)
+  const hasStandby = ({ volume, nodeId }: VolumeLocation): boolean =>
+    tx
+      .standbysOfVolume(volume)
+      .filter(({ primaryId }) => primaryId === nodeId)
+      .some((standby) => tx.get('node', goodCopyOf(standby)?.nodeId ?? '')?.status.state === NodeState.ready)
+  const awaited = tx
+    .list('volumeLocation')
+    .filter((one) => one.kind !== 'mounted' && isLost(tx.get('node', one.nodeId)))
+    .filter((one) => waits(tx.get('service', one.serviceId)) && (cause === 'restore' || hasStandby(one)))
+  return [...new Set(awaited.map(({ volume }) => volume))].sort()
 }

@@ -35,6 +35,7 @@ import {
 } from '#model/monitoring/failure-of.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { isUndoActor } from '#model/access/actor.js'
+import { isRecoveryActor } from '#model/backups/swarm-recovery.js'
 import { joinSentences } from '#model/monitoring/deployment-report.js'
 import { findAftermath } from '../../stacks/rules/aftermath.js'
 import { findFailedDeployment } from '../../stacks/rules/failed-deployment.js'
@@ -150,7 +151,8 @@ function newestRevisionFault(
   const source = isGitFollower(last.actor) ? sourceOf(tx, id) : undefined
   const what = source ? `commit ${describeCommit(last.commit ?? '', last.subject)} to ${id}` : id
   const reason = source ? explainRevision(tx, source, last) : describeRevisionFailure(failure)
-  const message = `The deployment of ${what} ${isRolledBack ? 'was rolled back' : 'failed'}: ${reason}`
+  const step = isRecoveryActor(last.actor) ? 'recovery' : 'deployment'
+  const message = `The ${step} of ${what} ${isRolledBack ? 'was rolled back' : 'failed'}: ${reason}`
   const service = tx.byName('service', `${id}_${name}`) ?? tx.byName('service', name)
   const remedy = service ? searchRemedy(nameOfFailed(service, failure), failure) : `See "skep stack history ${id}".`
   const subject = { kind: 'stack', id, name: id } as const

@@ -3,6 +3,7 @@ import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
 import {
   failIfAddressLost,
+  isRecoveryActor,
   type RecoveredStack,
   type RecoveryReport,
   type StackRecoveryReport,
@@ -16,6 +17,7 @@ import { NodeState, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { matches, parseConstraints } from '#model/services/constraint.js'
 import { encodeProof, proofFields, type Judged, type Proof, type StackVerdict } from '#model/stacks/proof.js'
+import type { RevisionOutcome } from '#model/stacks/stack-history.js'
 import { isFailure, TaskState } from '#model/task-state.js'
 import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
 import { listLostGroups } from '../../volume-copies/restore/lost-volumes.js'
@@ -94,8 +96,9 @@ function reportState(tx: ReadTx, stack: RecoveredStack, readVerdict: ReadVerdict
     }
   }
   const waits = listServicesOf(tx, name).flatMap((service) => findWait(tx, service) ?? [])
-  if (waits.length === 0)
-    return restore?.phase === 'starting' ? { State: 'starting', Waits: [] } : reportVerdicts(tx, stack, readVerdict)
+  // The history gets its verdict first, so that it has one when the command ends.
+  const isOpen = restore?.phase === 'starting' || findOwnOutcome(tx, name) === 'running'
+  if (waits.length === 0) return isOpen ? { State: 'starting', Waits: [] } : reportVerdicts(tx, stack, readVerdict)
   const isStuck = waits.some(({ needsPerson }) => needsPerson) && !waits.some(({ isStarting }) => isStarting)
   return {
     State: isStuck || restore?.phase === 'failed' ? 'blocked' : 'starting',
@@ -103,12 +106,18 @@ function reportState(tx: ReadTx, stack: RecoveredStack, readVerdict: ReadVerdict
   }
 }
 
+/** The outcome of the stack's newest revision, if the recovery has made it. */
+function findOwnOutcome(tx: ReadTx, stack: string): RevisionOutcome | undefined {
+  const newest = tx.get('stack', stack)?.revisions.at(-1)
+  return newest && isRecoveryActor(newest.actor) ? newest.outcome : undefined
+}
+
 /** Services outside of stacks have a verdict each. */
 function reportVerdicts(tx: ReadTx, stack: RecoveredStack, readVerdict: ReadVerdict): StackState {
   const { name, backupId } = stack
   const services = listServicesOf(tx, name)
-  // The judge has waited already for a restore that has failed.
-  const isPatient = tx.get('stackRestore', name)?.phase !== 'failed'
+  // The judge has waited already for a restore or revision that has failed.
+  const isPatient = tx.get('stackRestore', name)?.phase !== 'failed' && findOwnOutcome(tx, name) !== 'failed'
   const read =
     name === ''
       ? services.map((one) => readVerdict({ serviceId: one.id }, [one], isPatient))

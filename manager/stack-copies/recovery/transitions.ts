@@ -1,10 +1,14 @@
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import { asSentence } from '#base/sentence.js'
-import type { Actor } from '#model/access/actor.js'
 import { directoryNameOf } from '#model/backups/directory-name.js'
 import { hasRestoreEnded, isPreparing, isSwitching, type StackRestore } from '#model/backups/stack-restore.js'
-import type { LostData, RecoveredStack, SwarmRecovery } from '#model/backups/swarm-recovery.js'
+import {
+  recoveryActor as actor,
+  type LostData,
+  type RecoveredStack,
+  type SwarmRecovery,
+} from '#model/backups/swarm-recovery.js'
 import { boundPathOfMount } from '#model/data/bound-paths.js'
 import { keepsData } from '#model/data/task-data.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
@@ -15,6 +19,7 @@ import { adoptData, listSharedData } from './shared-data.js'
 import { listLostGroups } from '../../volume-copies/restore/lost-volumes.js'
 import { mountsSource } from '../../volume-copies/restore/unmarked-data.js'
 import { tryWriteSpec } from '../../specs/write-spec.js'
+import { recordComeback } from '../../stacks/record.js'
 import { stackOf } from '../../stacks/rules/members.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { adaptHostConstraints } from '../rules/host-constraints.js'
@@ -25,8 +30,6 @@ interface TransitionDeps {
   clock: Clock
   ids: IdSource
 }
-
-const actor: Actor = { kind: 'loop', name: 'recovery' }
 
 /** Takes the steps that the store alone decides. */
 export function advanceRecovery(tx: WriteTx, deps: TransitionDeps): void {
@@ -49,6 +52,8 @@ export function endWaiting(tx: WriteTx, name: string, change: Partial<RecoveredS
   if (next.phase === 'back' || next.keptSources.length > 0)
     next.notes = [...new Set([...next.notes, ...adaptConstraints(tx, recovery, name, nowMs)])]
   storeRecovery(tx, { ...recovery, stacks: recovery.stacks.map((one) => (one === stack ? next : one)) })
+  // The other stacks get the revision of their restore.
+  if (next.phase === 'back' && name !== '') recordComeback(tx, name, { actor, nowMs })
 }
 
 function advanceStack(

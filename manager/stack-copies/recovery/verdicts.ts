@@ -16,7 +16,7 @@ interface Entry {
 
 /**
  * Has the judge look at the stacks of a recovery while somebody follows it. The report is about this moment, also when a command
- * is repeated days later, so nothing is stored. It never waits for the judge, so a site that hangs holds up no other stack.
+ * is repeated days later, so only the first verdict is stored, by the stack's revision. It never waits for the judge, so a site that hangs holds up no other stack.
  */
 export class RecoveryVerdicts implements Disposable {
   private readonly entries = new Map<string, Entry>()

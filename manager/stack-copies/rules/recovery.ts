@@ -39,6 +39,24 @@ export function awaitsRecovery(tx: ReadTx, stack: string): boolean {
   return listServicesOf(tx, stack).some((service) => findAwaitedStack(tx, service))
 }
 
+/** Whether the recovery may still replace the stack with its backup. The swarm's state may lack the stack's services. */
+export function awaitsBackup(tx: ReadTx, name: string): boolean {
+  const stack = findRecovery(tx)?.stacks.find((one) => one.name === name)
+  return stack !== undefined && stack.backupId !== '' && stack.phase !== 'back' && stack.phase !== 'failed'
+}
+
+/** For a stack that a user has removed. Its backups stay, so it can still be restored by hand. */
+export function leaveOutOfRecovery(tx: WriteTx, name: string): void {
+  const recovery = findRecovery(tx)
+  if (!recovery) return
+  const stacks = recovery.stacks.map((stack) =>
+    stack.name === name && stack.phase !== 'back'
+      ? { ...stack, phase: 'back' as const, backupId: '', error: '' }
+      : stack,
+  )
+  storeRecovery(tx, { ...recovery, stacks })
+}
+
 /** Why a task of a recovered swarm may not start yet. Undefined if it may. */
 export function waitForRecovery(tx: ReadTx, task: Task): Failure | undefined {
   const recovery = findRecovery(tx)

@@ -2,7 +2,7 @@ import { durationAtMost } from '#base/human-duration.js'
 import { onAbort } from '#base/abort.js'
 import { delay, withTimeout } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
-import { adviseAfterFailover, describeFailoverVerdict } from '#model/data/failover-verdicts.js'
+import { adviseAfterFailover, describeFailoverVerdict, describeRestoreVerdict } from '#model/data/failover-verdicts.js'
 import { asideName, keptAsideLabel, keptUntilLabel } from '#model/data/kept-volume.js'
 import {
   copiedShare,
@@ -142,11 +142,10 @@ function describeBreak(move: VolumeMoveJson): string {
 /** Undefined while it is worth waiting for the tasks, or for the old copy to be set aside. */
 function outcomeOfDone(move: VolumeMoveDetails, waitedMs: number): MoveOutcome | undefined {
   const { Takeover: takeover } = move
-  const moved = takeover
-    ? `Promoted ${move.Volumes.join(', ')} on ${move.TargetName}, as of ${takeover.AsOf}, with up to ${durationAtMost(takeover.LostSeconds)} of writes lost`
-    : describeMoved(move)
+  const moved = describeMoved(move)
+  const describeVerdict = move.Cause === 'restore' ? describeRestoreVerdict : describeFailoverVerdict
   const verdicts = move.Verdicts ?? []
-  const said = verdicts.map((one) => `\n${describeFailoverVerdict(one)}`).join('')
+  const said = verdicts.map((one) => `\n${describeVerdict(one)}`).join('')
   const failing = verdicts.find(isFailing)
   if (failing) return { move, succeeded: false, text: `${moved}.${said} ${adviseAfterFailover(failing)}` }
   const open = verdicts.filter(({ Outcome }) => Outcome === 'running')
@@ -169,7 +168,10 @@ function outcomeOfDone(move: VolumeMoveDetails, waitedMs: number): MoveOutcome |
   return { move, succeeded: true, text: `${moved}.${describePause(move, tasks)}${said}` }
 }
 
-function describeMoved({ Volumes, SourceName, TargetName, Directory }: VolumeMoveJson): string {
+function describeMoved({ Volumes, SourceName, TargetName, Directory, Takeover, Cause }: VolumeMoveJson): string {
+  if (Cause === 'restore') return `The tasks of ${Volumes.join(', ')} have left ${SourceName} for ${TargetName}`
+  if (Takeover)
+    return `Promoted ${Volumes.join(', ')} on ${TargetName}, as of ${Takeover.AsOf}, with up to ${durationAtMost(Takeover.LostSeconds)} of writes lost`
   if (Directory === undefined) return `Moved ${Volumes.join(', ')} from ${SourceName} to ${TargetName}`
   return `Copied ${Directory} into the volume ${Volumes.join(', ')} on ${TargetName}`
 }

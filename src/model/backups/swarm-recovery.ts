@@ -1,7 +1,13 @@
+import type { Actor } from '../access/actor.js'
 import type { SwarmBackupSummary, SwarmRestoreRequest } from '../data/swarm-backup.js'
 import type { Site } from '../monitoring/site.js'
 import { addressPrefix } from '../networks/port-access.js'
 import type { ProofJson } from '../stacks/proof.js'
+
+/** The author of a recovery's revisions. */
+export const recoveryActor: Actor = { kind: 'loop', name: 'recovery' }
+
+export const isRecoveryActor = (actor: Actor): boolean => actor.kind === 'loop' && actor.name === 'recovery'
 
 /** How far a swarm has come that was restored with its recovery file. */
 export interface SwarmRecovery {

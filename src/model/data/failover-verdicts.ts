@@ -7,7 +7,7 @@ export interface FailoverVerdict {
   kind: 'stack' | 'service'
   name: string
   verdict: Recheck
-  /** The verdict stays open while the stack waits for these other volumes, whose standby copies are not promoted yet. */
+  /** The verdict stays open while the stack waits for these other volumes, which have not failed over yet. */
   awaitedVolumes: string[]
 }
 
@@ -20,6 +20,13 @@ export interface FailoverVerdictJson extends RecheckJson {
 
 export function encodeFailoverVerdict({ kind, name, verdict, awaitedVolumes }: FailoverVerdict): FailoverVerdictJson {
   return { Kind: kind, Name: name, ...encodeRecheck(verdict), AwaitedVolumes: awaitedVolumes }
+}
+
+/** After the restore of a backup, the other volumes may have no standby copy. */
+export function describeRestoreVerdict(verdict: FailoverVerdictJson): string {
+  const { Name: name, AwaitedVolumes: awaited } = verdict
+  if (awaited.length === 0) return describeRecheck('failover', name, verdict)
+  return `${name} does not work yet, because it also needs ${listSome(awaited)}. See "skep volume copies ${awaited[0]}".`
 }
 
 export function describeFailoverVerdict(verdict: FailoverVerdictJson): string {

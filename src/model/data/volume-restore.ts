@@ -8,6 +8,8 @@ export interface PendingRestore {
   status: string
   /** How a user can end the wait. May be empty. */
   remedy?: string
+  /** Set if an automatic failover has asked for it, and not the restore of the swarm. */
+  isFailover?: boolean
 }
 
 /** Has a node provide volumes that tasks use together. */

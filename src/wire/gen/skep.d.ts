@@ -8319,6 +8319,9 @@ export namespace skep {
             /** PendingRestore remedy. */
             remedy?: (string|null);
 
+            /** PendingRestore isFailover. */
+            isFailover?: (boolean|null);
+
             /**
              * Creates a new PendingRestore instance using the specified properties.
              * @param [properties] Properties to set
@@ -8362,6 +8365,9 @@ export namespace skep {
 
                 /** PendingRestore remedy */
                 remedy?: (string|null);
+
+                /** PendingRestore isFailover */
+                isFailover?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

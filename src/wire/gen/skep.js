@@ -12621,12 +12621,19 @@ export const skep = $root.skep = (() => {
             PendingRestore.prototype.targetId = "";
             PendingRestore.prototype.status = "";
             PendingRestore.prototype.remedy = null;
+            PendingRestore.prototype.isFailover = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(PendingRestore.prototype, "_remedy", {
                 get: $util.oneOfGetter($oneOfFields = ["remedy"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PendingRestore.prototype, "_isFailover", {
+                get: $util.oneOfGetter($oneOfFields = ["isFailover"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -12649,6 +12656,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(26).string(message.status);
                 if (message.remedy != null)
                     writer.uint32(34).string(message.remedy);
+                if (message.isFailover != null)
+                    writer.uint32(40).bool(message.isFailover);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -12714,6 +12723,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.remedy = reader.stringVerify();
                             message._remedy = "remedy";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.isFailover = reader.bool();
+                            message._isFailover = "isFailover";
                             continue;
                         }
                     }

@@ -1,11 +1,12 @@
 /* What is going on in a stack. It follows from the records that the loops keep anyway, so no lock can be left behind. */
 import { hasRestoreEnded, isPreparing, isSwitching, type StackRestore } from '#model/backups/stack-restore.js'
 import { isRequested } from '#model/backups/stack-backup-record.js'
+import { isWithin } from '#model/data/directory-move.js'
 import { hasEnded, type VolumeMove } from '#model/data/volume-move.js'
 import { isImageFollower } from '#model/images/followed-image.js'
 import type { Service } from '#model/service.js'
 import { listRunningMigrations } from '../../../orchestrator/rules/migrations.js'
-import { awaitsRecovery } from '../../../stack-copies/rules/recovery.js'
+import { awaitsBackup, awaitsRecovery } from '../../../stack-copies/rules/recovery.js'
 import { listSnapshots } from '../../../stack-copies/rules/snapshots.js'
 import type { ReadTx } from '../../../store/store.js'
 import { membersOf, stackOf } from '../members.js'
@@ -18,6 +19,7 @@ const revisionKinds = ['deployment', 'image-deployment', 'canary', 'scaling'] as
 export const activityKinds = [
   ...restoreStages,
   'half-restored',
+  'awaited-backup',
   'recovery',
   'move',
   'migration',
@@ -38,7 +40,7 @@ export type Activity = { stack: string } & (
   | { kind: 'move'; move: VolumeMove }
   | { kind: 'migration'; service: Service }
   | { kind: RevisionKind; revision: number }
-  | { kind: 'recovery' | 'snapshot' | 'fork' | 'build' | 'backup' | 'test' }
+  | { kind: 'awaited-backup' | 'recovery' | 'snapshot' | 'fork' | 'build' | 'backup' | 'test' }
 )
 
 /** What an operation works on. */
@@ -46,7 +48,7 @@ export interface Subject {
   stack: string
   /** Only the moves of these volumes and directories count. By default, all moves of the stack's services do. */
   data?: readonly string[]
-  /** Set if the operation only takes `data` from this node. Then the restores count that replace it there, whatever their stack. */
+  /** Set if the operation works only on `data` of this node. Then the restores count that replace it there, whatever their stack. */
   nodeId?: string
   /** The moves that count, if the caller has chosen them. */
   moves?: readonly VolumeMove[]
@@ -89,8 +91,10 @@ function findActivity(tx: ReadTx, subject: Subject, kind: ActivityKind): Activit
       )
       return restore && { kind, stack: restore.stack, restore }
     }
+    case 'awaited-backup':
+      return awaitsBackup(tx, stack) ? { kind, stack } : undefined
     case 'recovery':
-      return awaitsRecovery(tx, stack) ? { kind, stack } : undefined
+      return !awaitsBackup(tx, stack) && awaitsRecovery(tx, stack) ? { kind, stack } : undefined
     case 'move': {
       const move = subject.moves ? subject.moves[0] : findMove(tx, subject)
       return move && { kind, stack, move }
@@ -125,17 +129,21 @@ function findActivity(tx: ReadTx, subject: Subject, kind: ActivityKind): Activit
   }
 }
 
+/** A directory also overlaps with those around it and in it. */
+const overlap = (some: readonly string[], others: readonly string[]): boolean =>
+  some.some((one) => others.some((other) => isWithin(one, other) || isWithin(other, one)))
+
 function listRestores(tx: ReadTx, { stack, data = [], nodeId, restoreId }: Subject): StackRestore[] {
   const replacesData = ({ parts }: StackRestore): boolean =>
-    parts.some((part) => part.nodeId === nodeId && part.names.some((name) => data.includes(name)))
+    parts.some((part) => part.nodeId === nodeId && overlap(part.names, data))
   const found = nodeId === undefined ? [tx.get('stackRestore', stack) ?? []].flat() : tx.list('stackRestore')
   return found.filter((one) => one.restoreId !== restoreId && (nodeId === undefined || replacesData(one)))
 }
 
 function findMove(tx: ReadTx, { stack, data }: Subject): VolumeMove | undefined {
-  const counts = ({ volumes, directory = '', services }: VolumeMove): boolean =>
+  const counts = ({ volumes, directory, services }: VolumeMove): boolean =>
     data
-      ? [...volumes, directory].some((name) => data.includes(name))
+      ? overlap(volumes.concat(directory ?? []), data)
       : services.some((name) => stackOf(tx.byName('service', name)) === stack)
   return tx.list('volumeMove').find((move) => !hasEnded(move) && counts(move))
 }

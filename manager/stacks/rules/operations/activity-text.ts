@@ -28,6 +28,12 @@ function describe(activity: Activity): Words {
     case 'head-start':
     case 'half-restored':
       return describeRestore(activity.restore, activity.kind === 'stuck-swap')
+    case 'awaited-backup':
+      return {
+        name: 'the recovery of the stack',
+        state: `the recovery of the swarm is about to replace stack ${stack} with its backup`,
+        remedy: `Wait until that has ended. "skep status ${stack}" says what it waits for`,
+      }
     case 'recovery':
       return {
         name: 'the recovery of the stack',
@@ -41,7 +47,7 @@ function describe(activity: Activity): Words {
       return {
         name: `the move of ${data}`,
         state: `${data} is being moved ${way}`,
-        remedy: 'Wait until "skep volume moves" shows that it has arrived, or cancel that move',
+        remedy: `Wait until "skep volume moves" shows that it has arrived, or run "skep volume move --cancel ${volumes[0]}"`,
       }
     }
     case 'migration': {

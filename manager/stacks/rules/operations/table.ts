@@ -20,6 +20,7 @@ export type Operation =
   | 'fork'
   | 'restore'
   | 'data-rollback'
+  | 'volume-restore'
   | 'move'
   | 'failover'
   | 'removal'
@@ -63,9 +64,8 @@ const deployment: Row = {
   ...duringSwap(mixedData),
   'head-start': supersede('The data is in place. The late members still wait for the others.'),
   'half-restored': mixedData,
-  recovery: queue(
-    'No task starts before its data is back. A backup then replaces the services, unless its restore fails.',
-  ),
+  'awaited-backup': refuse('The backup would undo the change.'),
+  recovery: queue('No task starts before its data is back.'),
   move: go('Tasks follow their volumes.'),
   migration: queue('A migration is never interrupted, so the services that depend on it wait.'),
   ...duringRevision(newerRevision),
@@ -78,7 +78,12 @@ const deployment: Row = {
 
 const keepsServing = go('It keeps the stack serving until the restore replaces it.')
 const awaitsRestore = wait('The restore would replace the new version, and a migration could be cut off.')
-const followsRestore = { download: awaitsRestore, ...duringSwap(awaitsRestore), 'half-restored': awaitsRestore }
+const followsRestore = {
+  download: awaitsRestore,
+  ...duringSwap(awaitsRestore),
+  'half-restored': awaitsRestore,
+  'awaited-backup': awaitsRestore,
+}
 const ownVerdict = 'Each change gets a verdict of its own, so that neither is blamed for the other.'
 
 const rollback: Row = {
@@ -99,6 +104,7 @@ const readsBackup = go('It reads a backup, and leaves the stack alone.')
 const copy: Row = {
   ...duringRestore(readsBackup),
   'half-restored': readsBackup,
+  'awaited-backup': readsBackup,
   recovery: readsBackup,
   move: readsBackup,
   migration: readsBackup,
@@ -120,6 +126,7 @@ const restore: Row = {
   'stuck-swap': supersede('A backup can go to other nodes, which is the way out if one is lost.'),
   'head-start': replacesServices,
   'half-restored': go('It gives all nodes data of one moment again.'),
+  'awaited-backup': go('The recovery takes it for its own.'),
   recovery: go('It brings back a stack whose recovery has failed.'),
   move: refuse('The move would put the old data in place of the restored data.'),
   migration: wait('It downloads, but replaces the services only afterwards, because a migration is never interrupted.'),
@@ -140,6 +147,7 @@ const move: Row = {
   ...duringSwap(isClaimed),
   'head-start': volumeOnly,
   'half-restored': isClaimed,
+  'awaited-backup': volumeOnly,
   recovery: volumeOnly,
   move: refuse('A volume has one move at a time.'),
   migration: volumeOnly,
@@ -151,6 +159,19 @@ const move: Row = {
   test: ofTest,
 }
 
+const choosesCopy = go('That is how a user chooses the copy that a recovery goes on with.')
+const takesTurns = go("The volume's node refuses it while a task or a copy has the volume.")
+
+const volumeRestore: Row = {
+  ...move,
+  'awaited-backup': choosesCopy,
+  recovery: choosesCopy,
+  move: restore.move,
+  snapshot: takesTurns,
+  fork: takesTurns,
+  backup: takesTurns,
+}
+
 const endsWithStack = supersede('It ends with the stack.')
 
 const removal: Row = {
@@ -158,6 +179,7 @@ const removal: Row = {
   ...duringSwap(supersede('A swap that makes progress ends first, so that the volumes have data of one moment.')),
   'head-start': endsWithStack,
   'half-restored': go('The next deployment warns of the data.'),
+  'awaited-backup': supersede('The recovery leaves the stack out, because its backup would bring it back.'),
   recovery: go('A stack that is not wanted need not wait for its data.'),
   move: go('Volumes outlive their stack.'),
   migration: go('A migration is never interrupted, so its service is removed when it has ended.'),
@@ -207,6 +229,7 @@ export const operationTable: Record<Operation, Row> = {
     ...duringSwap(refuse(lacksData)),
     'head-start': go('The data is in place.'),
     'half-restored': refuse(lacksData),
+    'awaited-backup': refuse(lacksData),
     recovery: refuse(lacksData),
     move: wait('It stays on the node that has the volume.'),
     migration: wait('It would have a half-migrated database.'),
@@ -220,6 +243,7 @@ export const operationTable: Record<Operation, Row> = {
   backup: {
     ...duringRestore(backupFails),
     'half-restored': backupFails,
+    'awaited-backup': backupFails,
     recovery: backupFails,
     move: backupFails,
     migration: backupGoesOn,
@@ -236,6 +260,7 @@ export const operationTable: Record<Operation, Row> = {
   fork: {
     ...duringRestore(mayNotMatch),
     'half-restored': refuse(lacksData),
+    'awaited-backup': refuse(lacksData),
     recovery: refuse(lacksData),
     move: queue('Its snapshot stays on the node that has the volume.'),
     migration: mayNotMatch,
@@ -256,6 +281,7 @@ export const operationTable: Record<Operation, Row> = {
     snapshot: refuse('It would change the data under the snapshot.'),
     fork: refuse('It would change the data under the snapshot.'),
   },
+  'volume-restore': volumeRestore,
   move,
   failover: move,
   removal,

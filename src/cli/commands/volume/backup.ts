@@ -5,6 +5,7 @@ import { flag } from '#base/flags.js'
 import type { BackupOptions } from '#client/volume-backups.js'
 import type { BackupMessage, BackupProgress, RestoreResult, VolumeBackup } from '#model/data/volume-backup.js'
 import { chooseCopy, describeKept, isVolumeId, restoreEmpty, restoreFromNode } from './choose-copy.js'
+import { followFailover } from './follow-failover.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
@@ -99,6 +100,7 @@ export const restore = verb({
     'Restores all volumes of the backup, or none. No running container may be using them.',
     'A member of a cluster, or a replica with its own volume, is stopped and started again while the others run.',
     'Their current data is kept as an old copy. With --node, the tasks that use them move to that node.',
+    'If their former node is down, waits for the verdict on their stack, and exits with 1 unless it works.',
     'Without --id or --at, warns if another copy is newer, and prompts on a terminal.',
     'With --as, restores only this volume under a new name, while the original stays in use.',
   ].join('\n'),
@@ -141,6 +143,7 @@ export const restore = verb({
       ...describeKept(restored),
     ]
     context.stdout.write(escapeInLines(`${lines.join('\n')}\n`))
+    if (flags.node !== undefined) await followFailover(context, volume)
   },
 })
 

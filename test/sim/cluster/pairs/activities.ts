@@ -68,6 +68,24 @@ async function setAvailability(control: Control, name: string, availability: 'ac
   await control.updateNode(id, meta.version, { ...spec, availability })
 }
 
+const isBack = (shop: Shop): boolean => shop.view.list('cluster')[0]?.recovery?.stacks[0]?.phase === 'back'
+
+/** The record is that of `swarm init --from`, whose manager is paused until the workers have returned. */
+async function holdRecovery(shop: Shop, backupId: string): Promise<Required<HeldActivity>> {
+  await shop.call((control) => setAvailability(control, 'n1', 'pause'))
+  const blank = { keptSources: [], returnedIds: [], error: '', notes: [] }
+  const stacks = [{ ...blank, name: stack, backupId, backupTimeMs: 0, phase: 'waiting' as const }]
+  await write(shop, (tx) => {
+    const cluster = must(tx.list('cluster')[0], 'a swarm has a cluster object')
+    const recovery = { nodeId: 'n1', startedAtMs: 0, stateTimeMs: Number.MAX_SAFE_INTEGER, stacks, lostData: [] }
+    tx.update('cluster', { ...cluster, recovery })
+  })
+  return {
+    release: () => shop.call((control) => setAvailability(control, 'n1', 'active')),
+    hasSucceeded: () => isBack(shop),
+  }
+}
+
 export const activities: Record<ActivityKind, Scene> = {
   download: {
     needs: ['backup'],
@@ -108,25 +126,14 @@ export const activities: Record<ActivityKind, Scene> = {
       }
     },
   },
-  recovery: {
+  'awaited-backup': {
     needs: ['backup'],
-    // The record is that of `swarm init --from`, whose manager is paused until the workers have returned. It names no backup,
-    // whose restore has columns of its own.
     async begin(shop) {
-      await shop.call((control) => setAvailability(control, 'n1', 'pause'))
-      const blank = { keptSources: [], returnedIds: [], error: '', notes: [] }
-      const stacks = [{ ...blank, name: stack, backupId: '', backupTimeMs: 0, phase: 'waiting' as const }]
-      await write(shop, (tx) => {
-        const cluster = must(tx.list('cluster')[0], 'a swarm has a cluster object')
-        const recovery = { nodeId: 'n1', startedAtMs: 0, stateTimeMs: Number.MAX_SAFE_INTEGER, stacks, lostData: [] }
-        tx.update('cluster', { ...cluster, recovery })
-      })
-      return {
-        release: () => shop.call((control) => setAvailability(control, 'n1', 'active')),
-        hasSucceeded: () => shop.view.list('cluster')[0]?.recovery?.stacks[0]?.phase === 'back',
-      }
+      const { release } = await holdRecovery(shop, shop.backupId)
+      return { release, hasSucceeded: () => shop.view.get('stackRestore', stack) !== undefined && isBack(shop) }
     },
   },
+  recovery: { needs: ['backup'], begin: (shop) => holdRecovery(shop, '') },
   move: {
     async begin(shop) {
       shop.outside.holdsMoves = true

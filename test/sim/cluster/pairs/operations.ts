@@ -154,6 +154,16 @@ export const operations: Record<Operation, Scene> = {
   fork: { start: (shop) => restore(shop, (control) => shop.fork(control, 'second')) },
   restore: { needs: ['backup'], start: (shop) => restore(shop, (control) => shop.restore(control)) },
   'data-rollback': { start: (shop) => restore(shop, (control) => shop.rollBackData(control)) },
+  // This is the managers' part, for a restore in place. The simulated nodes restore no single volumes.
+  'volume-restore': {
+    async start(shop) {
+      const nodeId = shop.workers[0].name
+      await shop.call((control) =>
+        control.recordRestoredVolumes({ volumes: [volume], nodeId, backupNodeId: nodeId, momentMs: 0 }),
+      )
+      return whenTrue(() => true)
+    },
+  },
   move: { start: async (shop) => awaitMove(shop, await shop.call((control) => shop.move(control))) },
   failover: {
     needs: ['standby'],

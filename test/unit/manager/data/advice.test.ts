@@ -212,7 +212,7 @@ describe('advice about data, followed on a leader', () => {
       await swarm.move('copy first')
       const restore = (): Promise<void> =>
         swarm.control.recordRestoredVolumes({ volumes: ['data'], nodeId: 'n1', backupNodeId: 'n1', momentMs: 1 })
-      await followAdvice(terminal, await refusalOf(restore()), 'restored-volumes.ts: volume move --cancel')
+      await followAdvice(terminal, await refusalOf(restore()), 'activity-text.ts: volume move --cancel')
       await restore()
     })
 

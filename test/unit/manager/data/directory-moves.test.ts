@@ -1,8 +1,12 @@
 import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
 import { conflict } from '#base/errors.js'
 import { warnOfMove } from '#manager/data/moves/member-warnings.js'
 import { dataOnNode } from '#manager/data/rules/node-data.js'
+import { startRestore } from '#manager/stack-copies/rules/restores.js'
 import { listRunningVersions } from '#manager/stacks/running-versions.js'
+import { unknownActor } from '#model/access/actor.js'
+import type { RestorePart } from '#model/backups/stack-restore.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import type { TaskSpec } from '#model/service.js'
 import { emptyChangeRequest } from '#model/stacks/change-plan.js'
@@ -156,9 +160,22 @@ describe('turning a directory into a volume', () => {
     assert.deepEqual(swarm.moves, [])
   })
 
+  it('is refused while a restore is about to replace a parent of the directory', async () => {
+    const { manager } = swarm
+    manager.leaveOut('stack restores')
+    const order = { kind: 'restore', stack: 'shop', original: 'shop', backupId: 'b', actor: unknownActor } as const
+    await manager.store.update((tx) => {
+      startRestore(tx, order, 'r', manager.clock.nowMs())
+      const restore = must(tx.get('stackRestore', 'shop'), 'it has begun')
+      const parts = [{ nodeId: 'n1', names: ['/srv'], users: [], lateUsers: [] } as unknown as RestorePart]
+      tx.update('stackRestore', { ...restore, phase: 'staging', parts })
+    })
+    await assert.rejects(start(), /stack shop is being restored from a backup/)
+  })
+
   it('is refused while the directory is moving already', async () => {
     swarm.onStep = () => false
     await start()
-    await assert.rejects(start('/srv/db/dumps', 'dumps'), /\/srv\/db is moving already/)
+    await assert.rejects(start('/srv/db/dumps', 'dumps'), /\/srv\/db is being moved into the volume/)
   })
 })

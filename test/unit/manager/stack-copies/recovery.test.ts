@@ -3,6 +3,7 @@ import { must } from '#base/assert.js'
 import { unavailable } from '#base/errors.js'
 import { unlessAborted } from '#base/abort.js'
 import { describeOutcome } from '#cli/commands/swarm/recovery-text.js'
+import { deploymentFaults } from '#manager/monitoring/problems/service-faults.js'
 import { reportRecovery } from '#manager/stack-copies/recovery/report.js'
 import { RecoveryVerdicts } from '#manager/stack-copies/recovery/verdicts.js'
 import { nextRecord, putRecord } from '#manager/stack-copies/rules/records.js'
@@ -11,6 +12,7 @@ import { describeStackObjects } from '#manager/stack-copies/rules/stack-objects.
 import { restoreSteps } from '#manager/swarm-backup/restore-steps.js'
 import { placeSecretName } from '#model/backups/backup-place.js'
 import { directoryNameOf } from '#model/backups/directory-name.js'
+import { isRecoveryActor } from '#model/backups/swarm-recovery.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
 import type { Control } from '#model/control.js'
 import { directoryLocationPrefix } from '#model/data/directory-location.js'
@@ -227,6 +229,67 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     const { index } = manager.store.view()
     await settle()
     assert.equal(manager.store.view().index, index)
+  })
+
+  it('refuse a deployment that their backup would replace, even if the state lacks them', async () => {
+    for (const stack of ['late', 'shop', 'unsaved']) await deploy(stack)
+    for (const stack of ['late', 'shop']) await backUp(stack, manager.clock.nowMs() + 60_000)
+    await manager.store.update((tx) => tx.remove('service', serviceOf('late').id))
+    await restoreSwarm({ isPaused: true })
+    await settle()
+    const change = (stack: string) => {
+      const { id, meta, spec } = serviceOf(stack)
+      return control.updateService(id, meta.version, { ...spec, labels: { ...spec.labels, new: 'yes' } }, false)
+    }
+    await assert.rejects(change('shop'), /about to replace stack shop with its backup/)
+    await assert.rejects(deploy('late'), /about to replace stack late with its backup/)
+    await change('unsaved')
+    await setAvailability('new', 'active')
+    await settle(30_000)
+    await change('shop')
+  })
+
+  it('leave out one that is removed meanwhile', async () => {
+    await deploy('shop')
+    await backUp('shop')
+    await restoreSwarm({ isPaused: true })
+    await settle()
+    await control.removeService(serviceOf('shop').id)
+    await setAvailability('new', 'active')
+    await settle(30_000)
+    assert.deepEqual([manager.store.view().count('service'), await listStates(), jobs], [0, [], []])
+  })
+
+  it('have a new verdict in their history, also without a restore', async () => {
+    const port = { name: '', protocol: 'tcp', targetPort: 80, publishedPort: 0, publishMode: 'host' } as const
+    let broken = ''
+    manager.askSites = async (stack) => [
+      {
+        Kind: 'port',
+        Address: '80/tcp',
+        Service: `${stack as string}_app`,
+        State: stack === broken ? 'fails' : 'answers',
+        Detail: '',
+      },
+    ]
+    await manager.stop()
+    manager.start()
+    for (const stack of ['blog', 'shop'])
+      await deploy(stack, { type: 'tmpfs', source: '' }, { endpoint: { mode: 'vip', ports: [port] } })
+    await settle()
+    broken = 'shop'
+    await restoreSwarm()
+    await settle(50_000)
+    const listOutcomes = (stack: string) =>
+      manager.store
+        .view()
+        .get('stack', stack)
+        ?.revisions.map(({ actor, outcome }) => (isRecoveryActor(actor) ? `recovery ${outcome}` : outcome))
+    assert.deepEqual(await listStates(), ['blog running', 'shop blocked'])
+    assert.deepEqual(listOutcomes('blog'), ['completed', 'recovery completed'])
+    assert.deepEqual(listOutcomes('shop'), ['completed', 'recovery failed'])
+    const faults = deploymentFaults(manager.store.view(), manager.clock.nowMs())
+    assert.match(faults.map(({ message }) => message).join(), /^The recovery of shop failed: app does not answer/)
   })
 
   it('include one that is newer than the state, and not one that was removed before it', async () => {

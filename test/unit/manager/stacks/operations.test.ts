@@ -14,6 +14,7 @@ const needs: Record<ActivityKind, Operation[]> = {
   'stuck-swap': ['restore'],
   'head-start': [],
   'half-restored': ['restore'],
+  'awaited-backup': ['restore', 'volume-restore'],
   recovery: ['restore'],
   move: ['move', 'failover'],
   migration: [],

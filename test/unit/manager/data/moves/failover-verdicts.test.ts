@@ -2,7 +2,11 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { moveEvents } from '#manager/history/move-events.js'
 import { failoverFaults } from '#manager/monitoring/problems/failover-faults.js'
-import { describeFailoverVerdict, type FailoverVerdictJson } from '#model/data/failover-verdicts.js'
+import {
+  describeFailoverVerdict,
+  describeRestoreVerdict,
+  type FailoverVerdictJson,
+} from '#model/data/failover-verdicts.js'
 import { encodeVolumeMove } from '#model/data/volume-move-json.js'
 import { httpLabel } from '#model/http/http-route.js'
 import type { Site } from '#model/monitoring/site.js'
@@ -107,6 +111,43 @@ describe('the verdict on a failover', () => {
     await swarm.control.promoteVolume({ volume: 'files' })
     await standby.pass(20_000)
     assert.deepEqual(listOutcomes(), ['stack shop completed', 'stack shop completed'])
+  })
+
+  async function restoreOnThirdNode(volume: string): Promise<void> {
+    swarm.node('n3').volumes.set(volume, [])
+    await swarm.control.recordRestoredVolumes({ volumes: [volume], nodeId: 'n3', backupNodeId: 'n1', momentMs: 0 })
+  }
+
+  it('is also given after backups were restored on another node, once the stack has all its volumes', async () => {
+    await loseNodeOf('shop_db', 'shop_files')
+    await swarm.manager.store.update((tx) => {
+      for (const { id } of tx.list('volumeStandby')) tx.remove('volumeStandby', id)
+    })
+    await restoreOnThirdNode('db')
+    await swarm.settle(200_000)
+    assert.deepEqual(listVerdicts().map(describeRestoreVerdict), [
+      'shop does not work yet, because it also needs files. See "skep volume copies files".',
+    ])
+    status = 500
+    await restoreOnThirdNode('files')
+    await standby.pass(60_000)
+    assert.deepEqual([listOutcomes(), listProblems().length], [['stack shop failed', 'stack shop failed'], 1])
+  })
+
+  it('is given if an automatic failover finds newer data than the standby copy, but not to a restored swarm', async () => {
+    await loseNodeOf('db', 'files')
+    swarm.manager.leaveOut('volume restorer')
+    await swarm.manager.store.update((tx) => {
+      const restore = { backupTimeMs: 0, targetId: '', status: 'waits' }
+      for (const one of tx.list('volumeLocation'))
+        tx.update('volumeLocation', {
+          ...one,
+          restore: { ...restore, ...(one.volume === 'db' && { isFailover: true }) },
+        })
+    })
+    for (const volume of ['db', 'files']) await restoreOnThirdNode(volume)
+    await standby.pass(20_000)
+    assert.deepEqual(listOutcomes(), ['service db completed'])
   })
 
   it('claims nothing of a service that is scaled to 0 before its verdict', async () => {

@@ -476,6 +476,7 @@ describe('the automatic promotion of a standby copy', () => {
     swarm.heldCopies.set('n3', [{ kind: 'kept', id: 'data.old-1', timeMs: swarm.manager.clock.nowMs() }])
     await standby.pass(74_000)
     assert.deepEqual([swarm.moves, swarm.waitOf('db')], [[], 'waits for data that is newer than its standby copy'])
+    assert.equal(swarm.manager.store.view().list('volumeLocation')[0]?.restore?.isFailover, true)
     await promote()
     assert.deepEqual(swarm.nodesOf('db'), ['n2'])
   })

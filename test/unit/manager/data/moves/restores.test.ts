@@ -58,6 +58,6 @@ describe('volumes that were restored on another node', () => {
   it('are refused during a move', async () => {
     await swarm.deploy('db')
     await swarm.move('copy first')
-    await assert.rejects(restoreOn('n3'), /volume data is being moved/)
+    await assert.rejects(restoreOn('n3'), /data is being moved from n1/)
   })
 })
