@@ -34,8 +34,9 @@ export class LeaderTracker implements Leadership {
     return { self: false, nodeId: leader.nodeId, address: leader.address }
   }
 
+  /** A follower knows its leader before Raft announces it, as while it applies its log after a restart. */
   term(): number {
-    return this.currentTerm
+    return this.node && !this.node.isLeader ? this.node.term : this.currentTerm
   }
 
   onChange(listener: () => void): () => void {

@@ -274,7 +274,7 @@ function sameLeader(a: Leader, b: Leader): boolean {
 /** Throws `NotAppliedError` unless this manager leads in the term of the attempt. */
 export function checkTerm(leadership: Leadership, { term }: Attempt): void {
   if (leadership.current()?.self !== true || leadership.term() !== term)
-    throw new NotAppliedError(`this manager does not lead in term ${term}, in which the call was sent`)
+    throw new NotAppliedError('the managers have held an election since the request was sent')
 }
 
 export const isWrite = ({ kind, readOnly }: AnyMethod): boolean => kind === CallKind.unary && readOnly !== true
