@@ -88,14 +88,15 @@ export function serversOf({ port, protocol }: Pool, tasks: readonly ProxyTask[])
 }
 
 /**
- * A server that HAProxy 2.6 adds at run time keeps no connection unless it gets `pool-max-conn`. Idle connections are
- * closed soon, because a task that stops waits for them. With `port`, a check is a plain connection, without TLS.
+ * A server that HAProxy 2.6 adds at run time keeps no connection unless it gets `pool-max-conn`. A task that stops waits
+ * for the connections that had a request when it was removed, and HAProxy closes those after three or four times the
+ * `pool-purge-delay`. With `port`, a check is a plain connection, without TLS.
  * Each HTTP/2 request has a connection of its own. HAProxy stops reading a connection while one stream's buffer is full,
  * so a large request and a large answer on a shared one would each hold up the window update that the other waits for.
  * `add server` refuses `max-reuse`, but a connection is reused only for an equal `sni`, which is never sent without TLS.
  */
 export const serverArguments = (address: string, port: number, protocol: Protocol): string =>
-  `${address.includes(':') ? `[${address}]` : address}:${port} port ${port} pool-max-conn -1 pool-purge-delay 250ms${protocolArguments[protocol]}`
+  `${address.includes(':') ? `[${address}]` : address}:${port} port ${port} pool-max-conn -1 pool-purge-delay 50ms${protocolArguments[protocol]}`
 
 /**
  * A server name has no final dot (RFC 6066, section 3). Tasks choose their certificate by it, so with TLS it cannot be

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import http from 'node:http'
-import { connect as connectTls } from 'node:tls'
+import { connect as connectTls, createSecureContext } from 'node:tls'
 import type { LabHost } from '../../lab/lab-host.js'
 import { connectFrom } from '../../lab/underlay.js'
 import type { WallClock } from '../../lab/wall-clock.js'
@@ -37,10 +37,12 @@ export class LabClient implements Disposable {
   ) {
     const { protocol, hostname, port } = new URL(origin)
     const isTls = protocol === 'https:'
+    // A context for each connection would take CPU time from the hosts that a benchmark measures.
+    const secureContext = isTls ? createSecureContext({ ca }) : undefined
     this.agent.createConnection = () => {
       const socket = connectFrom(from.netns, address, Number(port || (isTls ? 443 : 80)))
       if (!isTls) return socket
-      const secure = connectTls({ socket, servername: hostname, ca, rejectUnauthorized: !clock })
+      const secure = connectTls({ socket, servername: hostname, secureContext, rejectUnauthorized: !clock })
       return secure.once('secureConnect', () => {
         const certificate = (this.certificate = secure.getPeerX509Certificate())
         if (clock && !(certificate && ca && isValidAt(clock.nowMs(), certificate, hostname, new X509Certificate(ca))))
