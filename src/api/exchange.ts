@@ -6,7 +6,7 @@ import type { Scope } from './access/scope.js'
 import { auditedClientOf, type AuditedRequest } from './audit/audited-request.js'
 import { discardedBytesMax, readJson } from './body.js'
 import { actorOn, rightsOn, userOf, usersOfManagers } from './connection-user.js'
-import type { Actor } from '#model/access/actor.js'
+import { clientNameHeader, isClientName, type Actor } from '#model/access/actor.js'
 import type { ApiUser } from '#model/access/api-user.js'
 import type { Check } from '#model/schema/json-check.js'
 import type { Rights } from '#model/access/user.js'
@@ -84,7 +84,9 @@ export class Exchange {
   }
 
   get actor(): Actor {
-    return actorOn(this.request.socket)
+    const actor = actorOn(this.request.socket)
+    const name = this.request.headers[clientNameHeader]
+    return actor.kind === 'socket' && isClientName(name) ? { ...actor, name } : actor
   }
 
   /** See `rightsOn`. */

@@ -3,6 +3,7 @@ import { Client } from '#client/client.js'
 import type { Endpoint } from '#client/config/contexts/endpoint.js'
 import { createSharedSshDialer } from '#client/config/contexts/shared-ssh.js'
 import { EngineApi } from '#client/engine.js'
+import { findOwnName } from './own-name.js'
 
 /** The API that a command talks to. `node` is the value of `--node`. */
 export function createEngineApi({ host, tls, dial }: Endpoint, node: string | undefined): EngineApi {
@@ -14,6 +15,7 @@ export function createEngineApi({ host, tls, dial }: Endpoint, node: string | un
       dial,
       dialSsh: createSharedSshDialer(),
       reusesSessions: true,
+      name: findOwnName(process.env),
       ...(tls && { tls }),
       ...(apiVersion && { apiVersion }),
       ...(node !== undefined && { node }),

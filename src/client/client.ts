@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
 import { errnoOf, invalid, StatusError } from '#base/errors.js'
+import { clientNameHeader } from '#model/access/actor.js'
 import { HttpClient, type CallOptions, type ClientTls, type HijackedConnection, type SshDialer } from './http.js'
 import { parseHost } from './host.js'
 import { connectNode } from './node-connection.js'
@@ -23,6 +24,8 @@ export interface ClientOptions {
   apiVersion?: string
   /** The name or id of a node to use instead, through the manager at `host`. */
   node?: string
+  /** Who makes the changes, for the history of a daemon that has no other name for this client. */
+  name?: string | undefined
 }
 
 /**
@@ -58,7 +61,8 @@ export class Client {
   }
 
   async json<T>(method: string, path: string, options: CallOptions = {}): Promise<T> {
-    const call = async (): Promise<T> => this.http.json<T>(method, await this.versionedPath(path), options)
+    const call = async (): Promise<T> =>
+      this.http.json<T>(method, await this.versionedPath(path), this.withName(method, options))
     if (method !== 'GET' || !this.options.dial) return call()
     // Another manager can answer a read, so a command that waits for a deployment outlives its manager.
     return call().catch((thrown: unknown) => {
@@ -69,7 +73,7 @@ export class Client {
 
   /** The answer, with its body unread. */
   async send(method: string, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
-    return this.http.send(method, await this.versionedPath(path), options)
+    return this.http.send(method, await this.versionedPath(path), this.withName(method, options))
   }
 
   /** The JSON objects of a streamed answer (`/events`, `/images/load`), one per line. */
@@ -92,6 +96,12 @@ export class Client {
   async apiVersion(): Promise<string> {
     this.version ??= await this.negotiate()
     return this.version
+  }
+
+  private withName(method: string, options: CallOptions): CallOptions {
+    const { name } = this.options
+    if (name === undefined || method === 'GET') return options
+    return { ...options, headers: { [clientNameHeader]: name, ...options.headers } }
   }
 
   private async versionedPath(path: string): Promise<string> {

@@ -1,7 +1,7 @@
 /** Who asks for a change, as far as a daemon can know. */
 export type Actor =
-  /** A client without a certificate: on the daemon's socket, also over ssh, or on plain TCP. */
-  | { kind: 'socket' }
+  /** A client without a certificate: on the daemon's socket, also over ssh, or on plain TCP. Nothing proves its name. */
+  | { kind: 'socket'; name?: string }
   /** A client with a TLS certificate, by its common name. */
   | { kind: 'tls'; name: string }
   /** A user of the swarm, with a key or over ssh. */
@@ -12,6 +12,16 @@ export type Actor =
   | { kind: 'follower'; name: 'git' | 'image' | 'rollback'; stack: string }
   /** The request came with a key that the swarm does not know. */
   | { kind: 'unknown' }
+
+/** In this header, the command line says who runs it: `ann@laptop`. The name is for people, and gives no rights. */
+export const clientNameHeader = 'x-skep-client'
+
+export const isClientName = (text: unknown): text is string =>
+  typeof text === 'string' && /^[\w.-]{1,64}@[\w.-]{1,64}$/.test(text)
+
+export function toClientName(account: string, host: string): string {
+  return [account, host].map((part) => part.replaceAll(/[^\w.-]/g, '_').slice(0, 64)).join('@')
+}
 
 export const unknownActor: Actor = { kind: 'unknown' }
 
@@ -27,7 +37,7 @@ export function describeActor(actor: Actor): string {
   if (isUndoActor(actor)) return 'the swarm (after a failed deployment)'
   if (actor.kind === 'loop') return `the leader (${actor.name})`
   if (actor.kind === 'follower') return `the swarm (following ${actor.name === 'git' ? 'git' : 'an image'})`
-  return actor.kind === 'socket' ? "a client of the daemon's socket" : 'an unknown client'
+  return actor.kind === 'socket' ? (actor.name ?? "a client of the daemon's socket") : 'an unknown client'
 }
 
 /** The name under which a user or a follower has its rights. Undefined for the others. */

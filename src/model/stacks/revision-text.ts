@@ -2,9 +2,9 @@
 import type { RevisionDetailsJson, RevisionJson } from './stack-history.js'
 import type { SourceSummaryJson } from './stack-source.js'
 
-/** Short enough for a column: the name in a client's certificate, or how the client came. */
+/** Short enough for a column: the client's name, or how the client came. */
 export function authorOf({ Actor: actor }: RevisionJson): string {
-  return actor.Name ?? actor.Kind
+  return actor.Name ?? actor.Client ?? actor.Kind
 }
 
 /** `3f2a9c1`, or `3f2a9c1-dirty`. */

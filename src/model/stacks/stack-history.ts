@@ -124,8 +124,11 @@ export interface StackDetails {
 export interface RevisionJson {
   Number: number
   CreatedAt: string
-  /** `Kind` is `user`, `socket`, `tls`, `follower`, `loop` or `unknown`. `Text` is for people, such as `TLS client ci`. */
-  Actor: { Kind: Actor['kind']; Name?: string; Text: string }
+  /**
+   * `Kind` is `user`, `socket`, `tls`, `follower`, `loop` or `unknown`. `Text` is for people, such as `TLS client ci`.
+   * `Client` is what a client of the socket calls itself, such as `ann@laptop`.
+   */
+  Actor: { Kind: Actor['kind']; Name?: string; Client?: string; Text: string }
   Cause: RevisionCause
   RollbackTo?: number
   Commit?: string
@@ -231,7 +234,11 @@ function encodeRevision(revision: Revision): RevisionJson {
   return {
     Number: revision.number,
     CreatedAt: new Date(revision.timeMs).toISOString(),
-    Actor: { Kind: actor.kind, ...('name' in actor && { Name: actor.name }), Text: describeActor(actor) },
+    Actor: {
+      Kind: actor.kind,
+      ...('name' in actor && { [actor.kind === 'socket' ? 'Client' : 'Name']: actor.name }),
+      Text: describeActor(actor),
+    },
     Cause: revision.cause,
     ...(rollbackTo !== undefined && { RollbackTo: rollbackTo }),
     ...(commit !== undefined && { Commit: commit }),

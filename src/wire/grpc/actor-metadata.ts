@@ -10,15 +10,16 @@ const nameLengthMax = 256
 
 export function writeActor(metadata: Metadata, actor: Actor): void {
   metadata.set(kindKey, actor.kind)
-  if ('name' in actor) metadata.set(nameKey, Buffer.from(actor.name.slice(0, nameLengthMax)))
+  if ('name' in actor && actor.name !== undefined)
+    metadata.set(nameKey, Buffer.from(actor.name.slice(0, nameLengthMax)))
   if (actor.kind === 'follower') metadata.set(stackKey, actor.stack)
 }
 
 /** Undefined if the call names no client, or a kind that this release does not know. */
 export function readActor(metadata: Metadata): Actor | undefined {
   const kind = metadata.get(kindKey)[0]
-  if (kind === 'socket') return { kind }
   const name = (metadata.get(nameKey)[0]?.toString() ?? '').slice(0, nameLengthMax)
+  if (kind === 'socket') return { kind, ...(name !== '' && { name }) }
   if (kind === 'follower' && (name === 'git' || name === 'image'))
     return { kind, name, stack: metadata.get(stackKey)[0]?.toString() ?? '' }
   return kind === 'tls' || kind === 'user' ? { kind, name } : undefined

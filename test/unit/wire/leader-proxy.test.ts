@@ -137,7 +137,12 @@ describe('calls to the leader', () => {
     following.leadership.set(leading.leader())
     const { spec } = service as Service
     for (const control of [leading.own, following.own, following.over(leading.connections)])
-      for (const actor of [{ kind: 'tls', name: 'Zoë\n' }, { kind: 'socket' }, undefined] as const)
+      for (const actor of [
+        { kind: 'tls', name: 'Zoë\n' },
+        { kind: 'socket' },
+        { kind: 'socket', name: 'ann@laptop' },
+        undefined,
+      ] as const)
         assert.deepStrictEqual(await control.createService(spec, actor), {
           ...service,
           warnings: [JSON.stringify(actor ?? null)],
@@ -230,7 +235,7 @@ describe('calls to the leader', () => {
     follower.leadership.set(leading.leader())
     // The second is forwarded for another node.
     for (const control of [follower.own, follower.over(leading.connections)])
-      await assert.rejects(control.removeService('web'), /does not lead in term 1/)
+      await assert.rejects(control.removeService('web'), /have held an election/)
     assert.deepEqual(removals, [])
     follower.leadership.currentTerm = 3
     await follower.own.removeService('web')
@@ -253,7 +258,7 @@ describe('calls to the leader', () => {
     follower.leadership.set(leading.leader())
     const worker = scope.use(new ConnectionPool(await cluster.identity('w1', 'worker'), systemClock))
     const { wakeService } = clientOf(table, worker.to(`127.0.0.1:${follower.server.port}`))
-    await assert.rejects(wakeService({ serviceId: 'late' }), /does not lead in term 1/)
+    await assert.rejects(wakeService({ serviceId: 'late' }), /have held an election/)
     follower.leadership.currentTerm = 3
     await wakeService({ serviceId: 'web' })
     assert.deepEqual(woken, ['web'])

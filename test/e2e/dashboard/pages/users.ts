@@ -52,7 +52,7 @@ export function testUsersRights(shared: SharedSwarm): void {
     const awaitedTexts = {
       '/': 'shop',
       '/services/shop_web': 'shop_default',
-      '/stacks/shop': 'socket',
+      '/stacks/shop': 'root@',
       [taskPath]: 'shop_web.1',
       '/nodes/h2': 'h2',
       '/routes': 'No routes yet',
