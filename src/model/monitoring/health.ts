@@ -190,6 +190,16 @@ export function serviceHealth(
   return tasks.length === 0 || current.length > running ? health('busy', 'starting') : health('idle', 'complete')
 }
 
+/** The tasks that run, and those that should. A migration that has completed lacks none. */
+export function countTasks(services: Iterable<ServiceHealth>): { running: number; desired: number } {
+  const counts = { running: 0, desired: 0 }
+  for (const { tone, running, desired } of services) {
+    counts.running += running
+    counts.desired += tone === 'idle' ? running : desired
+  }
+  return counts
+}
+
 export const hasProblem = ({ tone }: Health): boolean => tone === 'bad'
 
 /** `services` are those of the stack, and `findings` those of the whole swarm. */

@@ -148,7 +148,10 @@ describe('skep status', function () {
       Stacks[0]?.Versions.map(({ Revision }) => Revision),
       [1],
     )
-    assert.match((await manager.trySkep('status')).stdout, /data +blog_rows on h\d +\d+ s old: standby copy on h\d/)
+    assert.match(
+      (await manager.trySkep('status')).stdout,
+      /data +blog_rows on h\d +copied \d+ s ago: standby copy on h\d/,
+    )
   })
 
   it('agrees with doctor on a program that fails, and blames only its stack', async () => {

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { statusText } from '#cli/commands/status/status-text.js'
 import type { Site } from '#model/monitoring/site.js'
-import type { StackStatus, StatusReport } from '#model/monitoring/status-report.js'
+import type { StackStatus, StatusFinding, StatusReport } from '#model/monitoring/status-report.js'
 import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 
@@ -54,13 +54,26 @@ describe('skep status', () => {
       '        revision 6 (back to 4) since 2020-01-04, in db',
       '  site  https://shop.test   answers',
       '  site  https://old.test    shows its maintenance page',
-      '  data  shop_rows on h1     40 s old: standby copy on h2',
+      '  data  shop_rows on h1     copied 40 s ago: standby copy on h2',
       '  data  /cache in db on h1  no copy elsewhere',
       '',
       '1 site is in maintenance. 1 site answers. 1 piece of data has no copy elsewhere.',
       'No problems.',
       '',
     ])
+  })
+
+  it('lets no old warnings hide a new one, or lost writes', () => {
+    const warning = (Code: StatusFinding['Code'] & string, Message: string, day: number): StatusFinding => ({
+      ...{ Check: '', Level: 'warning', Code, Message, Since: `2020-01-0${day}T00:00:00Z` },
+    })
+    const loss = `The failover of ${'shop_rows, '.repeat(5)}has lost up to 51 s of writes.`
+    const aside = [2, 3, 4, 5].map((day) => warning('volume-kept-aside', `aside ${day}`, day))
+    const Findings = [...aside, warning('backup-missing', 'no backup', 1), warning('volume-move', loss, 1)]
+    assert.match(
+      statusText(report([], { Findings }), view),
+      /lost up to 51 s of writes\.\nWARNING {2}aside 5\nWARNING {2}no backup\nWARNING {2}aside 4\n.*shows 2 more/,
+    )
   })
 
   it('shows the last backup and its test, data without a backup, and sealed copies', () => {

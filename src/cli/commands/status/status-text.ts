@@ -34,12 +34,13 @@ function describeScope({ Hostname: host, Role, Stacks, WhyStale }: StatusReport,
   return Stacks.length > 0 ? `All stacks, checked from ${host}.${stale}` : `There are no stacks yet.${stale}`
 }
 
-/** Warnings get one line each, so that they never push a problem off the screen. */
+/** Warnings get one line each, so that they never push a problem off the screen. Those about moves, which tell of lost writes, are always shown in full. */
 function findingLines(findings: readonly StatusFinding[], { columns, logs }: View): string[] {
   const merged = mergeHosts(findings)
-  const [problems = [], warnings = []] = ['problem', 'warning'].map((level) =>
-    merged.filter(({ Level }) => Level === level),
-  )
+  const problems = merged.filter(({ Level }) => Level === 'problem')
+  const all = merged.filter(({ Level }) => Level === 'warning')
+  const losses = all.filter(({ Code }) => Code === 'volume-move')
+  const warnings = sortByNews(all.filter((one) => !losses.includes(one)))
   const lines = [
     ...problems
       .slice(0, shownMax.problem)
@@ -48,11 +49,20 @@ function findingLines(findings: readonly StatusFinding[], { columns, logs }: Vie
         ...(logs?.get(Failure?.TaskID ?? '') ?? []).map((line) => cut(`         | ${line}`, columns)),
         ...(Remedy === undefined ? [] : wrapAfter('         -> ', Remedy, columns)),
       ]),
+    ...losses.flatMap(({ Message }) => wrapAfter('WARNING  ', Message, columns)),
     ...warnings.slice(0, shownMax.warning).map(({ Message }) => cut(`WARNING  ${escapeControls(Message)}`, columns)),
   ]
   const hidden = Math.max(0, problems.length - shownMax.problem) + Math.max(0, warnings.length - shownMax.warning)
   if (hidden > 0) lines.push(`         "skep doctor" shows ${hidden} more.`)
   return lines
+}
+
+/** The newest first, and one of each kind before a second of any. One without a time has only just been found. */
+function sortByNews(warnings: readonly StatusFinding[]): StatusFinding[] {
+  const timeOf = ({ Since }: StatusFinding): number => (Since ? Date.parse(Since) : Number.MAX_SAFE_INTEGER)
+  const sorted = warnings.toSorted((a, b) => timeOf(b) - timeOf(a))
+  const firsts = [...groupBy(sorted, ({ Code, Check }) => Code ?? Check).values()].flatMap((same) => same.slice(0, 1))
+  return [...new Set([...firsts, ...sorted])]
 }
 
 /** Hosts that were set up alike have the same faults, which are told once. */

@@ -1,5 +1,6 @@
 import './overview.css'
 import type { VNode } from 'preact'
+import { countTasks } from '#model/monitoring/health.js'
 import { PageHeader } from '../components/layout.js'
 import { formatCount } from '../format.js'
 import { containers, healthByService, host, nodes, services } from '../live/state.js'
@@ -27,9 +28,7 @@ function Overview(): VNode {
 }
 
 function SwarmSummary(): VNode {
-  const all = [...healthByService.value.values()]
-  const running = all.reduce((sum, health) => sum + health.running, 0)
-  const desired = all.reduce((sum, health) => sum + health.desired, 0)
+  const { running, desired } = countTasks(healthByService.value.values())
   return (
     <>
       {formatCount(nodes.value.size, 'node')} · {formatCount(services.value.size, 'service')} ·{' '}

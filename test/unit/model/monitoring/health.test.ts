@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ObjectFinding, TaskSummary } from '#model/engine-api/swarm-changes.js'
 import type { Node } from '#model/engine-api/swarm.js'
-import { judgeServices, nodeHealth, stackHealth, type Health } from '#model/monitoring/health.js'
+import { countTasks, judgeServices, nodeHealth, stackHealth, type Health } from '#model/monitoring/health.js'
 import type { SubjectJson } from '#model/monitoring/problem-json.js'
 
 const web: SwarmService = { ID: 'web', Spec: { Mode: { Replicated: { Replicas: 1 } } } }
@@ -40,6 +40,23 @@ describe('the health of services, stacks and nodes', () => {
   it('is "healthy" only with a health check', () => {
     assert.deepEqual(judge([running]), ['good: running', 'good: running'])
     assert.deepEqual(judge([checked]), ['good: healthy', 'good: healthy'])
+  })
+
+  it('misses no task of a migration that has completed', () => {
+    const count = (task: TaskSummary): unknown => {
+      const swarm = {
+        nodes,
+        findings: [],
+        services: new Map([['web', web]]),
+        tasksByService: new Map([['web', [task]]]),
+      }
+      return countTasks(judgeServices(swarm).values())
+    }
+    assert.deepEqual(count({ ...running, Status: { State: 'complete' }, DesiredState: 'shutdown' }), {
+      running: 0,
+      desired: 0,
+    })
+    assert.deepEqual(count({ ...running, Status: { State: 'starting' } }), { running: 0, desired: 1 })
   })
 
   it('is bad with any problem of the service, its volume or its route, though all tasks run', () => {
