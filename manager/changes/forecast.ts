@@ -139,7 +139,7 @@ export class Forecast {
     if (!old && warnOfReplacedDirectories(this.after, service).length > 0) change.risksData = true
     if (tasks.afterCanary !== undefined) change.afterCanary = tasks.afterCanary
     const defaults = summarizeDefaults(service.spec)
-    const isNews = !old || replaced.length > 0 || !deepEqual(defaults, summarizeDefaults(old.spec))
+    const isNews = !old || !deepEqual(defaults, summarizeDefaults(old.spec))
     if (isNews && defaults.length > 0) change.defaults = defaults.join('; ')
     if (!lacksRoom || problem !== '') return change
     // Nobody has asked for this order, so it is no cause for a warning.

@@ -42,7 +42,7 @@ export interface ServiceDefaultJson {
 
 const reasons: Record<Exclude<ServiceRole, 'job'>, string> = {
   server: 'it gets requests and writes no data',
-  worker: 'it is not known to get requests',
+  worker: 'it looks like a worker, with no route or port',
   data: 'it writes data',
   single: 'its tasks must not overlap',
   'host-port': 'it uses ports of its host',
@@ -62,8 +62,9 @@ export function listDefaults(spec: ServiceSpec): ServiceDefaultJson[] {
     found.push({ Setting: 'rollback-order', Value: rollback, Text: `rollbacks ${rollback}` })
   const readiness = isSilentAbout(spec, 'ready') ? readinessOf(spec) : undefined
   if (readiness === 'port') {
-    const waiting = update === UpdateOrder.stopFirst ? ', and requests wait meanwhile' : ''
-    found.push({ Setting: 'ready', Value: readiness, Text: `ready when its port answers${waiting}` })
+    const Text =
+      update === UpdateOrder.stopFirst ? 'requests wait until its port answers' : 'ready when its port answers'
+    found.push({ Setting: 'ready', Value: readiness, Text })
   }
   const [test] = spec.task.container?.healthCheck?.test ?? []
   if (readiness && (test === undefined ? image?.hasHealthCheck : test !== 'NONE'))
@@ -73,11 +74,12 @@ export function listDefaults(spec: ServiceSpec): ServiceDefaultJson[] {
   return found
 }
 
-/** The texts for a plan. It names the failure action once for the stack, and a rollback's order only if that is news. */
+/** The texts for a plan. It names the failure action once for the stack, a rollback's order only if that is news, and no early health checks, which only save time. */
 export function summarizeDefaults(spec: ServiceSpec): string[] {
   const all = listDefaults(spec)
   const update = all.find(({ Setting }) => Setting === 'update-order')?.Value
   return all
-    .filter(({ Setting, Value }) => Setting !== 'failure-action' && (Setting !== 'rollback-order' || Value !== update))
+    .filter(({ Setting }) => Setting !== 'failure-action' && Setting !== 'health-check')
+    .filter(({ Setting, Value }) => Setting !== 'rollback-order' || Value !== update)
     .map(({ Text }) => Text)
 }

@@ -147,7 +147,7 @@ export interface PlannedChange {
   risksData?: boolean
   /** Set if a database with the defaults keeps its major version, but gets an empty volume in place of its data. */
   emptiesDatabase?: boolean
-  /** The defaults of `skep deploy` that a service has, if it is new, gets new tasks, or they change. */
+  /** The defaults of `skep deploy` that a service has, if it is new or they change. */
   defaults?: string
   /** Why there is no node for some of the new tasks, in the scheduler's words. Empty if there is. */
   problem: string

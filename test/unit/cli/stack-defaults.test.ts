@@ -212,7 +212,7 @@ describe('the defaults of a stack', () => {
     const [old] = running('free')
     const planned = await plan(file(2))
     assert.match(planned, /^limited: .*\n {2}defaults: stop-first, because no node has room for a second task;/m)
-    assert.doesNotMatch(planned, /warning/)
+    assert.doesNotMatch(planned, /warning|^free: .*\n {2}defaults/m)
     await deploy(file(2))
     const versions = ['free', 'limited', 'large'].map((name) => running(name).map(({ spec }) => spec.container?.env[0]))
     assert.deepEqual(versions, [['V=2'], ['V=2', 'V=2'], ['V=2', 'V=2']])
@@ -247,9 +247,9 @@ describe('the defaults of a stack', () => {
     const file = `${web}, db: {image: redis, expose: [6379]}`
     assert.deepEqual((await plan(file)).split('\n').slice(0, 4), [
       'db: new (starts 1 task)',
-      '  defaults: stop-first, because it writes data; ready when its port answers, and requests wait meanwhile',
+      '  defaults: stop-first, because it writes data; requests wait until its port answers',
       'web: new (starts 1 task)',
-      '  defaults: start-first, because it gets requests and writes no data; ready when its port answers; early health checks',
+      '  defaults: start-first, because it gets requests and writes no data; ready when its port answers',
     ])
     assert.doesNotMatch(await deploy(file), /Ignoring/)
     const { Skep: extensions } = await api.services.inspect('shop_web')
