@@ -4,7 +4,13 @@ import type { EngineApi } from '#client/engine.js'
 import type { GlobalFlagValues } from '#client/config/contexts/endpoint.js'
 
 /** Standard output or error. A terminal knows its size. */
-export type OutputStream = Writable & { readonly isTTY?: boolean; readonly columns?: number; readonly rows?: number }
+export type OutputStream = Writable & {
+  readonly isTTY?: boolean
+  readonly columns?: number
+  readonly rows?: number
+  /** If the stream's text may stay hidden, this one takes the warnings. */
+  readonly warnings?: { write(text: string): unknown }
+}
 /** Standard input. A terminal has a raw mode. */
 export type InputStream = Readable & { readonly isTTY?: boolean; setRawMode?(raw: boolean): unknown }
 

@@ -61,3 +61,16 @@ export function fitToColumns(text: string, columns: number): string {
   }
   return text
 }
+
+/** The rows that a line without control characters fills on a terminal of so many columns. */
+export function splitIntoRows(line: string, columns: number): string[] {
+  const rows: string[] = []
+  let rest = line
+  do {
+    // Each row takes a character, even if that is wider than the terminal.
+    const row = fitToColumns(rest, Math.max(2, columns))
+    rows.push(row)
+    rest = rest.slice(row.length)
+  } while (rest !== '')
+  return rows
+}

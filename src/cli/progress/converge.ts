@@ -6,6 +6,7 @@ import { describeFaultOrigin } from '#model/stacks/proof.js'
 import type { Context } from '../context.js'
 import { errorText, ExitError } from '../errors.js'
 import { escapeInLines } from '../terminal-text.js'
+import { FoldingLines } from './folding-lines.js'
 import { Follower, type FollowedChange, type FollowOptions } from './follower.js'
 import { ProgressLines } from './lines.js'
 import { Rounds } from './rounds.js'
@@ -27,6 +28,8 @@ export interface WaitOptions extends Omit<WaitFlags, 'detach'>, Partial<FollowOp
   isUndone?: boolean
   /** A revision that has failed although its tasks have run ends the wait without an error, because the caller reports it. */
   acceptsRun?: boolean
+  /** On a terminal, the progress leaves the screen with the verdicts, because the caller sums them up. */
+  folds?: boolean
 }
 
 /**
@@ -51,7 +54,7 @@ export async function followChanges(
   try {
     // The wait ends even if the daemon does not answer.
     const code = await Promise.race([wait.run(), stopped])
-    const failures = wait.end()
+    const failures = wait.end(code === undefined)
     if (options.isUndone && code !== undefined)
       failures.push(
         code === timeoutCode ? `Not ready after ${goDuration(timeoutNs ?? 0)}.` : 'Interrupted.',
@@ -78,7 +81,9 @@ export async function warnAndFollow(
 }
 
 class Wait {
+  private readonly context: Context
   private readonly lines: ProgressLines
+  private readonly folding: FoldingLines | undefined
   private readonly rounds: Rounds
   private readonly slowStarts: SlowStarts
   private readonly followers: Follower[]
@@ -88,13 +93,18 @@ class Wait {
   private revisionWait: { message: string; showAtMs: number } | undefined
 
   constructor(
-    private readonly context: Context,
+    outer: Context,
     changes: readonly FollowedChange[],
     private readonly options: WaitOptions,
   ) {
     const { quiet, wantsRollback = false, awaitsCanary = true, isSummary = changes.length > 1 } = options
     this.isSummary = isSummary
-    this.lines = new ProgressLines(quiet ? undefined : context.stdout)
+    const { stdout, stderr } = outer
+    const folding = options.folds && stdout.isTTY && !quiet ? new FoldingLines(stdout) : undefined
+    const context = folding ? (Object.create(outer, { stderr: { value: folding.above(stderr) } }) as Context) : outer
+    this.context = context
+    this.folding = folding
+    this.lines = folding ?? new ProgressLines(quiet ? undefined : stdout)
     this.rounds = new Rounds(
       context,
       changes.map(({ ref }) => ref),
@@ -179,15 +189,18 @@ class Wait {
     if (this.revisionWait?.message !== message) this.revisionWait = { message, showAtMs: nowMs + waitedMinMs }
     if (message === '' || nowMs < this.revisionWait.showAtMs) return
     this.revisionWait.showAtMs = Infinity
-    this.lines.show({ text: `The revision is not complete: ${message}` })
+    this.lines.show({ text: `The revision is not complete: ${message}`, transient: 'hint' })
   }
 
   /** Prints how the services have ended, in their order, and returns the texts of all failures. */
-  end(): string[] {
+  end(isOver: boolean): string[] {
     this.isEnded = true
     this.slowStarts.end()
+    if (isOver) this.folding?.fold()
+    else this.folding?.end()
     const results = this.followers.flatMap(({ result }) => result ?? [])
-    if (this.failures.length === 0) for (const { text } of results) if (text) this.lines.show({ text })
+    const texts = results.flatMap(({ text, verified }) => text ?? (this.folding ? undefined : verified) ?? [])
+    if (this.failures.length === 0) for (const text of texts) this.lines.show({ text })
     for (const { warning } of results) if (warning) this.context.stderr.write(escapeInLines(`${warning}\n`))
     return [...results.flatMap(({ failure }) => failure ?? []), ...this.failures]
   }

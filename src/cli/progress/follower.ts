@@ -9,7 +9,7 @@ import type { ProgressLines } from './lines.js'
 import type { Rounds } from './rounds.js'
 import { ServiceProgress } from './service-progress.js'
 import type { SlowStarts } from './slow-starts.js'
-import { isJob } from './task-states.js'
+import { isJob, isRunning } from './task-states.js'
 import type { Snapshot } from './updater.js'
 import { WaitWithoutVerdict } from './without-verdict.js'
 
@@ -33,6 +33,8 @@ export interface FollowOptions {
 export interface Result {
   /** The closing line. */
   text?: string
+  /** A closing line that only says that the service is done. */
+  verified?: string
   warning?: string
   failure?: string
   /** It has no verdict yet, because it waits for a user's decision. */
@@ -47,6 +49,8 @@ export class Follower {
   hasVerdicts = false
   private readonly shown: ServiceProgress
   private readonly canary: CanaryWatch
+  /** The tasks that were up to date while the change was the newest. */
+  private ownTaskIds = new Set<string | undefined>()
   private withoutVerdict: WaitWithoutVerdict | undefined
   private rollout: number | undefined
   private serviceId: string | undefined
@@ -107,6 +111,7 @@ export class Follower {
       activeNodes,
       rollback: service.UpdateStatus?.State?.startsWith('rollback') === true,
     }
+    if (!next) this.ownTaskIds = new Set(tasks.map(({ ID }) => ID))
     const stableForMs = this.shown.update(snapshot, atMs)
     const verdict = own
       ? await this.readVerdict(own, next, snapshot)
@@ -174,14 +179,21 @@ export class Follower {
   private complete(service: SwarmService, remark: string | undefined): void {
     const what = isJob(service) ? `Job ${this.ref} complete` : `Service ${this.ref} converged`
     this.shown.end(service, what, 'done')
-    this.result = this.options.isSummary ? { text: `verify: ${what}` } : {}
+    this.result = this.options.isSummary ? { verified: `verify: ${what}` } : {}
     if (remark) this.result.warning = `${service.Spec?.Name ?? this.ref}: ${remark}`
   }
 
   private async fail(service: SwarmService, setback: Setback): Promise<void> {
     const failure = await describeSetback(this.context, service, setback)
     const isBack = setback.kind === 'rolled-back' && setback.isOver
-    this.shown.end(service, isBack ? `Service ${this.ref} converged` : undefined, setback.kind.replace('-', ' '))
+    const isServing = setback.kind === 'failed' && this.options.isSummary && (await this.runsEarlierVersion(service))
+    const word = isServing ? 'stopped updating; the earlier version still runs' : setback.kind.replace('-', ' ')
+    this.shown.end(service, isBack ? `Service ${this.ref} converged` : undefined, word)
     this.result = { failure }
+  }
+
+  private async runsEarlierVersion({ ID: id = '' }: SwarmService): Promise<boolean> {
+    const tasks = await this.context.api.tasks.list({ service: [id], 'desired-state': ['running'] }).catch(() => [])
+    return tasks.some((task) => isRunning(task) && !this.ownTaskIds.has(task.ID))
   }
 }

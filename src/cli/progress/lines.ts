@@ -11,6 +11,10 @@ export interface Progress {
   text: string
   /** A bar after the text. */
   bar?: { current: number; total: number; counts?: string }
+  /** For `FoldingLines`: a text without a name that is of use only while the command waits. */
+  transient?: 'hint' | 'log'
+  /** For `FoldingLines`: the line may be left out if the screen is full. */
+  isDone?: boolean
 }
 
 /** On a narrower terminal, no bar is drawn. */

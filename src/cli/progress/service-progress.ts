@@ -80,16 +80,16 @@ export class ServiceProgress {
 
   /** `verified` is the closing line for a service whose tasks run, and `word` ends its summary. */
   end(service: SwarmService, verified: string | undefined, word: string): void {
-    this.showSummary(service, word)
+    this.showSummary(service, word, word === 'done')
     if (verified === undefined || isJob(service)) return
     this.details.show({ id: 'verify', text: verified })
     if (this.atEnd) this.details.show({ id: 'rollback', text: this.atEnd })
   }
 
-  private showSummary({ Spec: spec, ID: id = '' }: SwarmService, state: string): void {
+  private showSummary({ Spec: spec, ID: id = '' }: SwarmService, state: string, isDone = false): void {
     const [name, text] = [spec?.Name ?? id, [this.details.count, state].filter(Boolean).join(', ')]
     this.summary = `${name}: ${text}`
-    if (this.isSummary) this.lines.show({ id: name, text })
+    if (this.isSummary) this.lines.show({ id: name, text, isDone })
   }
 }
 

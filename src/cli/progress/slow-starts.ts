@@ -58,8 +58,8 @@ export class SlowStarts {
     // Without the advice, the deployment is still worth waiting for.
     if (advises) this.wayBack = await this.findWayBack(stack).catch(() => [])
     if (this.options.quiet || log.signal.aborted) return
-    this.lines.show({ text: `${name} is still starting. Its log follows.` })
-    if (advises) for (const text of this.wayBack) this.lines.show({ text })
+    this.lines.show({ text: `${name} is still starting. Its log follows.`, transient: 'hint' })
+    if (advises) for (const text of this.wayBack) this.lines.show({ text, transient: 'hint' })
     void this.showLog(name, task, log.signal)
   }
 
@@ -71,9 +71,10 @@ export class SlowStarts {
   private async showLog(name: string, task: SwarmTask, signal: AbortSignal): Promise<void> {
     try {
       for await (const line of followLines(this.context, task, signal))
-        if (!signal.aborted) this.lines.show({ text: `${name} | ${plainLine(line)}` })
+        if (!signal.aborted) this.lines.show({ text: `${name} | ${plainLine(line)}`, transient: 'log' })
     } catch (thrown) {
-      if (!signal.aborted) this.lines.show({ text: `Cannot follow the log of ${name}: ${messageOf(thrown)}` })
+      if (!signal.aborted)
+        this.lines.show({ text: `Cannot follow the log of ${name}: ${messageOf(thrown)}`, transient: 'log' })
     }
   }
 

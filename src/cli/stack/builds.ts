@@ -90,7 +90,7 @@ export class StackBuilds implements AsyncDisposable {
         tag: nameOf(image),
         more: [
           '--for-services',
-          ...(isSideBySide && !context.stdout.isTTY ? ['--brief'] : []),
+          ...(isSideBySide ? ['--brief'] : []),
           ...(registries ? [`--only-logins=${registries.join(',')}`] : []),
         ],
       })

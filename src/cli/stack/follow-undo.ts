@@ -2,18 +2,26 @@
 import { delay } from '#base/clock.js'
 import { failureOfRevisionJson, describeRevisionMessage } from '#model/monitoring/failure-of-json.js'
 import { describeLeftBehind, describeVerdict } from '#model/stacks/aftermath.js'
-import { describeChoices, describeService, type FailedDeploymentJson } from '#model/stacks/failed-deployment.js'
+import {
+  describeChoices,
+  describeLeftServices,
+  describeService,
+  type FailedDeploymentJson,
+} from '#model/stacks/failed-deployment.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
 import type { Context } from '../context.js'
 import { ExitError } from '../errors.js'
-import { endingSignals } from '../progress/converge.js'
+import { endingSignals, type WaitOptions } from '../progress/converge.js'
 import { readOutput } from '../progress/failure-report.js'
-import type { WaitFlags } from '../progress/wait-flags.js'
-import { escapeInLines } from '../terminal-text.js'
+import { escapeInLines, splitIntoRows } from '../terminal-text.js'
 
 const pollPeriodMs = 200
 /** A daemon that is silent for longer is not just restarting. */
 const silenceMaxMs = 60_000
+/** A reader looks for the cause of a failure in so many rows at the end of the screen. */
+const lastRows = 15
+/** On a terminal, more services than this are named only if they are not as before. */
+const listedServicesMax = 2
 
 /**
  * Runs `follow`, which waits for the services of the revision `number`. If that fails, and the leader takes care of the
@@ -23,7 +31,7 @@ const silenceMaxMs = 60_000
 export async function followWithUndo(
   context: Context,
   { stack, number }: { stack: string; number: number | undefined },
-  flags: Omit<WaitFlags, 'detach'>,
+  flags: WaitOptions,
   follow: () => Promise<void>,
 ): Promise<void> {
   const endMs = flags.timeout ? context.clock.monotonicMs() + flags.timeout / 1e6 : Infinity
@@ -33,11 +41,19 @@ export async function followWithUndo(
   } catch (thrown) {
     if (own === undefined || !(thrown instanceof ExitError) || thrown.code !== 1) throw thrown
     const found = await waitForDecision(context, stack, own, endMs, flags.quiet === true)
-    if (!found) throw thrown
+    const isShort = flags.folds === true && context.stderr.isTTY === true
     // The report on the services advises rollbacks of single services, which is right only if the leader makes none.
-    if (!found.FailedDeployment) throw new ExitError(1, `${thrown.message}\n${describeAftermath(found)}`)
-    throw new ExitError(1, escapeInLines((await report(context, found, found.FailedDeployment)).join('\n')))
+    const text = found?.FailedDeployment
+      ? escapeInLines((await report(context, found, found.FailedDeployment, isShort)).join('\n'))
+      : [thrown.message, ...(found ? [describeAftermath(found)] : [])].join('\n')
+    throw new ExitError(1, isShort ? withCauseInSight(text, context.stderr.columns || 80) : text)
   }
+}
+
+/** The first line of a report is the cause. A long report repeats it at the end. */
+function withCauseInSight(text: string, columns: number): string {
+  const lines = text.split('\n')
+  return lines.flatMap((line) => splitIntoRows(line, columns)).length > lastRows ? `${text}\n${lines[0]}` : text
 }
 
 /** Says whether the stack works after a rollback that the leader has not made, and if not, what helps. */
@@ -96,7 +112,12 @@ async function waitForDecision(
   }
 }
 
-async function report(context: Context, found: StackJson, failed: FailedDeploymentJson): Promise<string[]> {
+async function report(
+  context: Context,
+  found: StackJson,
+  failed: FailedDeploymentJson,
+  isShort: boolean,
+): Promise<string[]> {
   const { Name: stack, Revisions: revisions, Aftermath: aftermath } = found
   const own = revisions.find((one) => one.Number === failed.Revision)
   const undo = revisions.find((one) => one.Number === failed.Revision + 1)
@@ -110,7 +131,9 @@ async function report(context: Context, found: StackJson, failed: FailedDeployme
     // A leader of 0.5.0 has only the rollback's revision.
     verdict || (hasUndoFailed && `Its rollback failed too: ${describeRevisionMessage(undo)}`),
     ...(hasUndoFailed ? await readOutput(context, failureOfRevisionJson(undo)) : []),
-    ...listWhatRuns(failed),
+    ...(isShort && failed.Services.length > listedServicesMax
+      ? [describeLeftServices(failed) || 'All services run as before.']
+      : listWhatRuns(failed)),
     !isPending && describeLeftBehind(aftermath, { namesServices: false }),
     describeChoices(stack, failed, aftermath),
   ]

@@ -6,6 +6,7 @@ import type { Context, OutputStream } from '../context.js'
 import { askYesNo } from '../prune.js'
 import { escapeInLines } from '../terminal-text.js'
 import { confirm, confirmEmptyDatabase, refuseEmptyDatabase } from './consent.js'
+import { joinNewServices } from './short-plan.js'
 import type { ReplacedProject } from './takeover/project.js'
 
 /** Sentences about a plan. The user has to agree to the concerns. */
@@ -124,8 +125,9 @@ async function reviewBriefly(
   const { notes, concerns } = brief.examine(plan, replaced)
   // Nobody is surprised by the network of a new stack.
   const changes = plan.Changes.filter(({ Kind, Action }) => Kind !== 'network' || Action !== 'create')
+  const isShort = context.stdout.isTTY && concerns.length === 0
   const lines = [
-    ...planLines({ ...plan, Changes: changes }, prefix),
+    ...planLines({ ...plan, Changes: isShort ? joinNewServices(changes) : changes }, prefix),
     ...[...(plan.Notes ?? []), ...notes].map((note) => `note: ${note}`),
   ]
   const warnings = [...changes.flatMap(({ Warnings }) => Warnings), ...notes].map((text) => `warning: ${text}`)

@@ -4,7 +4,9 @@ import { anySignal } from '#base/abort.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { Build, Service } from '#compose/specification.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
+import { BuildError } from '../build/build-error.js'
 import type { Context } from '../context.js'
+import { escapeInLines } from '../terminal-text.js'
 import { BuildLines } from './build-lines.js'
 
 /** Each build runs several stages at once, and takes one of the few sessions of an ssh login. */
@@ -62,6 +64,19 @@ export async function buildSideBySide(
   quiet: boolean,
   build: (context: Context, group: BuildGroup) => Promise<void>,
 ): Promise<void> {
+  await runGroups(context, groups, quiet, build).catch((thrown: unknown) => {
+    // The failed step has been shown with its output, which its lines of the Dockerfile would push off the screen.
+    if (!(context.stdout.isTTY && thrown instanceof BuildError && thrown.step?.lines.length)) throw thrown
+    throw new BuildError(thrown.code, escapeInLines(`The build failed: ${thrown.reason}`), thrown.reason, thrown.step)
+  })
+}
+
+async function runGroups(
+  context: Context,
+  groups: readonly BuildGroup[],
+  quiet: boolean,
+  build: (context: Context, group: BuildGroup) => Promise<void>,
+): Promise<void> {
   const [only] = groups
   if (only && groups.length === 1 && !quiet) return build(withoutReport(context, {}), only)
   const failure = new AbortController()
@@ -83,6 +98,7 @@ export async function buildSideBySide(
   }
   for (const group of groups) runs.set(group, run(group))
   await Promise.allSettled(runs.values())
+  lines.printWarnings()
   signal.throwIfAborted()
 }
 

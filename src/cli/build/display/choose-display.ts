@@ -43,5 +43,5 @@ export function createDisplay(
     }
   return kind === 'plain' || !stderr.isTTY
     ? new PlainDisplay(stderr, clock, isBrief && kind === 'auto')
-    : new TerminalDisplay(stderr, clock, environment)
+    : new TerminalDisplay(stderr, clock, environment, isBrief && kind === 'auto')
 }

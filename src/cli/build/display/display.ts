@@ -10,7 +10,7 @@ export interface BuildDisplay {
   refresh(): void
   /** The build has ended. Shows what is left, and the output of failed steps. */
   end(): void
-  /** Only the display for logs has it. */
+  /** Only the displays for people and for logs have it. */
   failedStep?(): FailedStep | undefined
 }
 
@@ -36,6 +36,11 @@ export function transferState({ current, total }: { current: number; total: numb
 export function timedLine(step: BuildStep, { timeMs, text }: { timeMs: number; text: string }): string {
   const seconds = Math.max(0, timeMs - (step.vertex.startedMs ?? timeMs)) / 1000
   return `${seconds.toFixed(seconds < 10 ? 3 : seconds < 100 ? 2 : 1)} ${plainLine(text)}`
+}
+
+export function findFailedStep(steps: readonly BuildStep[]): FailedStep | undefined {
+  const step = steps.find(({ failed }) => failed)
+  return step && { name: step.vertex.name.replaceAll('\n', ' '), lines: step.lines.map(({ text }) => plainLine(text)) }
 }
 
 /** The output of failed steps. */

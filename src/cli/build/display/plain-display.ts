@@ -3,7 +3,7 @@ import type { Clock } from '#base/clock.js'
 import type { OutputStream } from '../../context.js'
 import type { FailedStep } from '../build-error.js'
 import { BuildSteps, keptLinesMax, type BuildStep } from './build-steps.js'
-import { failureText, timedLine, transferState, type BuildDisplay } from './display.js'
+import { failureText, findFailedStep, timedLine, transferState, type BuildDisplay } from './display.js'
 import type { SolveStatus, Transfer } from './solve-status.js'
 
 /** After so long, other steps get their turn. */
@@ -69,10 +69,7 @@ export class PlainDisplay implements BuildDisplay {
   }
 
   failedStep(): FailedStep | undefined {
-    const step = this.steps.started.find(({ failed }) => failed)
-    return (
-      step && { name: step.vertex.name.replaceAll('\n', ' '), lines: step.lines.map(({ text }) => plainLine(text)) }
-    )
+    return findFailedStep(this.steps.started)
   }
 
   private isLeftOut(step: BuildStep): boolean {

@@ -1,8 +1,9 @@
 import { plainLine } from '#base/plain-line.js'
 import type { Clock } from '#base/clock.js'
 import type { OutputStream } from '../../context.js'
+import type { FailedStep } from '../build-error.js'
 import { BuildSteps, type BuildStep } from './build-steps.js'
-import { failureText, transferState, type BuildDisplay } from './display.js'
+import { failureText, findFailedStep, transferState, type BuildDisplay } from './display.js'
 import type { SolveStatus } from './solve-status.js'
 import { fitToColumns, textWidth } from '../../terminal-text.js'
 
@@ -28,10 +29,12 @@ export class TerminalDisplay implements BuildDisplay {
   private readonly outputLines: number
   private readonly coloured: boolean
 
+  /** With `isBrief`, a build that works leaves only its first line. */
   constructor(
     private readonly out: OutputStream,
     private readonly clock: Clock,
     environment: NodeJS.ProcessEnv,
+    private readonly isBrief = false,
   ) {
     this.coloured = !environment['NO_COLOR']
     const lines = Number(environment['BUILDKIT_TTY_LOG_LINES'])
@@ -53,11 +56,18 @@ export class TerminalDisplay implements BuildDisplay {
 
   end(): void {
     const { columns = 80 } = this.out
-    this.draw(
-      [this.header(columns, true), ...this.steps.started.flatMap((step) => this.stepRows(step, columns, 0))],
-      columns,
-    )
+    const shown = this.isBrief && this.hasSucceeded() ? [] : this.steps.started
+    this.draw([this.header(columns, true), ...shown.flatMap((step) => this.stepRows(step, columns, 0))], columns)
     this.out.write(failureText(this.steps.started, Infinity))
+  }
+
+  failedStep(): FailedStep | undefined {
+    return findFailedStep(this.steps.started)
+  }
+
+  private hasSucceeded(): boolean {
+    const { started, completedCount } = this.steps
+    return completedCount === started.length && !started.some(({ vertex }) => vertex.error !== '')
   }
 
   private draw(lines: readonly Row[], columns: number): void {
@@ -96,7 +106,7 @@ export class TerminalDisplay implements BuildDisplay {
   private header(columns: number, over: boolean): Row {
     const { started, completedCount } = this.steps
     const seconds = this.startedMs === undefined ? 0 : Math.max(0, this.clock.nowMs() - this.startedMs) / 1000
-    const finished = over && completedCount === started.length && !started.some(({ vertex }) => vertex.error !== '')
+    const finished = over && this.hasSucceeded()
     const text = `[+] Building ${seconds.toFixed(1)}s (${completedCount}/${started.length})${finished ? ' FINISHED' : ''}`
     return { text: fitToColumns(text, columns - 1) }
   }

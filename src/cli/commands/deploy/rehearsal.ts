@@ -92,7 +92,7 @@ export class Rehearsal {
     const { Revision: number } = applied
     const readOwn = async () => (number === undefined ? undefined : await context.api.stacks.revision(stack, number))
     try {
-      await followApplied(context, { stack, specs, applied }, { ...this.flags, isUndone: true })
+      await followApplied(context, { stack, specs, applied }, { ...this.flags, isUndone: true, folds: true })
     } catch (thrown) {
       if (!(thrown instanceof ExitError) || thrown.code !== 1 || number === undefined) throw thrown
       // The report on the services advises commands for a stack that is about to go.

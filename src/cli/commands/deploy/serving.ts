@@ -12,6 +12,7 @@ import { warnOfProxies } from '../../route-urls.js'
 import { listStackServices } from '../../stack/names.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { warnOfUnreachableSites } from '../../unreachable-sites.js'
+import { warnOfOpenProblems } from './open-problems.js'
 import { describeSites, explainCertificates } from './sites.js'
 import { judgeForOldLeader } from './without-judge.js'
 
@@ -66,6 +67,7 @@ export async function reportServing(context: Context, serving: Serving): Promise
     throw new ExitError(1, escapeInLines(lines.join('\n')))
   }
   await warnOfUnreachableSites(context, stack)
+  await warnOfOpenProblems(context, stack)
   const waits = [
     ...services.filter(waitsAtCanary).map(({ Spec }) => `Only the canary of ${Spec?.Name} runs the new version.`),
     ...(details.Maintenance

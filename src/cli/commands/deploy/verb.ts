@@ -115,6 +115,10 @@ async function follow(
   const followed = applied && newest?.Outcome === 'running' ? { ...applied, Revision: newest.Number } : applied
   const isOwn = followed?.Revision !== undefined
   if (open.length === 0 && !isOwn) return { revision: undefined, isOwn, isChanged: false }
-  await followApplied(context, { stack, specs: open, applied: followed }, { quiet, timeout, acceptsRun: true })
+  await followApplied(
+    context,
+    { stack, specs: open, applied: followed },
+    { quiet, timeout, acceptsRun: true, folds: true },
+  )
   return { revision: followed?.Revision ?? newest?.Number, isOwn, isChanged: true }
 }

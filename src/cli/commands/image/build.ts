@@ -60,7 +60,9 @@ const flags = {
   network: flag.string('Network that RUN steps use, such as "host" or "none"', { default: 'default' }),
   'no-cache': flag.bool('Run every step again, even if it is cached'),
   'no-cache-filter': flag.list('Run these stages again, even if they are cached'),
-  brief: flag.bool('Without a terminal, leave out the steps that end at once and print nothing', { hidden: true }),
+  brief: flag.bool('Leave out the steps that end at once in silence, or on a terminal all steps once the build works', {
+    hidden: true,
+  }),
   'only-logins': flag.string('Send only the logins of these registries, separated by commas', { hidden: true }),
   output: flag.list('Where the result goes, such as "type=local,dest=DIR"', { short: 'o' }),
   platform: flag.list('Platforms to build for, such as "linux/amd64,linux/arm64"'),
@@ -113,7 +115,8 @@ export const build = verb({
     ]
     const additions = parseAdditions(values)
     const query = { ...queryOf({ ...values, 'build-arg': buildArgs }, environment), t: tags }
-    const warn = (text: string): void => void stderr.write(`WARNING: ${text}\n`)
+    const warned = stderr.warnings ?? stderr
+    const warn = (text: string): void => void warned.write(`WARNING: ${text}\n`)
     const call = parseCall(values.call, values.check)
     const caches = parseCaches(values['cache-from'], values['cache-to'], warn)
     let sentBytes = 0
@@ -211,7 +214,7 @@ export const build = verb({
       }
     }
     const { id, failure } = await run()
-    if (kind !== 'quiet' && kind !== 'rawjson') stderr.write(warningsText(warnings, globals.debug))
+    if (kind !== 'quiet' && kind !== 'rawjson') warned.write(warningsText(warnings, globals.debug))
     if (failure)
       throw new BuildError(failure.code, failureMessage(failure, classic), failure.message, display.failedStep?.())
     if (id === '') throw new StatusError('internal', 'the daemon did not report the id of the image')

@@ -95,7 +95,13 @@ export class Takeover {
       await followApplied(
         context,
         { stack: name, specs, applied },
-        { quiet: options.quiet ?? false, timeout, isUndone: true, acceptsRun: true },
+        {
+          quiet: options.quiet ?? false,
+          timeout,
+          isUndone: true,
+          acceptsRun: true,
+          folds: options.brief !== undefined,
+        },
       )
       await session.ifOpen(() => this.restartProxies())
     } catch (thrown) {
