@@ -28,7 +28,8 @@ export function describeOutcome({
   return outcome === 'running' ? 'in progress' : outcome.replace('_', ' ')
 }
 
-export function describeCause({ Cause: cause, RollbackTo: to }: RevisionJson): string {
+export function describeCause({ Cause: cause, RollbackTo: to, Actor: actor }: RevisionJson): string {
+  if (actor.Kind === 'loop' && actor.Name === 'recovery') return 'the recovery of the swarm'
   return {
     deploy: 'a deployment',
     rollback: `a rollback to revision ${to}`,

@@ -9,6 +9,8 @@ import { RecoveryVerdicts } from '#manager/stack-copies/recovery/verdicts.js'
 import { nextRecord, putRecord } from '#manager/stack-copies/rules/records.js'
 import { awaitsRecovery } from '#manager/stack-copies/rules/recovery.js'
 import { describeStackObjects } from '#manager/stack-copies/rules/stack-objects.js'
+import { describeRevision } from '#manager/stacks/history.js'
+import { finishSteps } from '#manager/store/steps.js'
 import { restoreSteps } from '#manager/swarm-backup/restore-steps.js'
 import { placeSecretName } from '#model/backups/backup-place.js'
 import { directoryNameOf } from '#model/backups/directory-name.js'
@@ -22,6 +24,8 @@ import type { Availability } from '#model/node.js'
 import { questions } from '#model/questions/questions.js'
 import { currentRelease } from '#model/release.js'
 import type { Service, ServiceSpec } from '#model/service.js'
+import { describeCause } from '#model/stacks/revision-text.js'
+import { encodeRevisionDetails } from '#model/stacks/stack-history.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import { followAdvice } from '#test/support/advice.js'
@@ -288,6 +292,9 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     assert.deepEqual(await listStates(), ['blog running', 'shop blocked'])
     assert.deepEqual(listOutcomes('blog'), ['completed', 'recovery completed'])
     assert.deepEqual(listOutcomes('shop'), ['completed', 'recovery failed'])
+    const look = { nowMs: manager.clock.nowMs(), isHeld: () => true }
+    const details = finishSteps(describeRevision(manager.store.view(), 'blog', 2, look))
+    assert.equal(describeCause(encodeRevisionDetails(details)), 'the recovery of the swarm')
     const faults = deploymentFaults(manager.store.view(), manager.clock.nowMs())
     assert.match(faults.map(({ message }) => message).join(), /^The recovery of shop failed: app does not answer/)
   })
