@@ -92,7 +92,7 @@ export function judge(tx: ReadTx, verdict: ServicesVerdict, look: Look): Judgeme
     look,
   )
   if (awaited) {
-    const limitMs = Math.max(look.patienceMs, findStartLimitMs(tx, look.stack, failing, before))
+    const limitMs = look.patienceMs && Math.max(look.patienceMs, findStartLimitMs(tx, look.stack, failing, before))
     if (!watch.hasHeld(`sites ${look.revision}`, limitMs))
       return { outcome: 'running', message: describeWait(look.stack, awaited, limitMs), isUp, findings }
   }
@@ -148,8 +148,9 @@ function weighSites(
 }
 
 /**
- * A web server in front of a program that still migrates its data is ready at once, and answers 502. If that is all that a
- * deployment has broken, it is a slow start, and gets the time of one. A rollback would interrupt the migration.
+ * A web server in front of a program that still migrates or recovers its data is ready at once, and answers 502 or nothing.
+ * If that is all that a deployment has broken, it is a slow start, and gets the time of one. A rollback would interrupt the
+ * migration. A sealed copy has never answered, so each of its faults may be that of a start.
  */
 export function findStartLimitMs(
   tx: ReadTx,
@@ -157,8 +158,11 @@ export function findStartLimitMs(
   sites: readonly Site[],
   before: FaultsBefore | undefined,
 ): number {
-  const brought = sites.filter((site) => site.State === 'fails' && !originOfFailingSite(before, site))
-  if (!hasDefaults(tx, stack) || !brought.every(({ Status }) => isStartingStatus(Status))) return 0
+  const brought = sites.filter(
+    (site) => site.State === 'fails' && (site.IsSealed || !originOfFailingSite(before, site)),
+  )
+  const mayStillStart = ({ Status, IsSilent }: Site): boolean => IsSilent === true || isStartingStatus(Status)
+  if (!hasDefaults(tx, stack) || !brought.every(mayStillStart)) return 0
   const services = brought.flatMap(({ Service }) => tx.byName('service', Service) ?? [])
   return Math.max(0, ...services.map((service) => startLimitMsOf(tx, service)))
 }

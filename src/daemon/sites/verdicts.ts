@@ -22,7 +22,12 @@ export function judgeReply({ result, status, flaw }: PortReply, expectsErrors: b
     silent: `timeout after ${answerWithinMs / 1000} s`,
   }[result]
   if (expectsErrors) return { ...unchecked(`${cause}, as its label expects`), ...Status }
-  return { ...fails(cause), ...Status, ...(result === 'refused' && { isClosed: true }) }
+  return {
+    ...fails(cause),
+    ...Status,
+    ...(result === 'refused' && { isClosed: true }),
+    ...(result === 'silent' && { IsSilent: true }),
+  }
 }
 
 /** The program may be fine, but this host does not let visitors reach it. */

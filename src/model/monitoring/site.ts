@@ -40,12 +40,14 @@ export interface Site {
   State: SiteState
   /** The status of the last answer, if a request was sent. */
   Status?: number
+  /** It fails because no answer came in time. */
+  IsSilent?: true
   /** A few words that explain the state, such as `the port is closed`. May be empty. */
   Detail: string
   Cause?: SiteCause
 }
 
-export type SiteVerdict = Pick<Site, 'State' | 'Status' | 'Detail' | 'Cause'>
+export type SiteVerdict = Pick<Site, 'State' | 'Status' | 'IsSilent' | 'Detail' | 'Cause'>
 
 /** The name and path for a `GET`. */
 export interface WebRequest {

@@ -22,6 +22,7 @@ export interface SiteFinding {
   detail: string
   cause?: SiteCause
   isSealed?: boolean
+  isSilent?: boolean
 }
 
 export interface Findings {
@@ -93,17 +94,19 @@ function toFinding(site: Site): SiteFinding {
     detail: site.Detail.slice(0, keptLengthMax),
     ...(site.Cause && { cause: site.Cause }),
     ...(site.IsSealed && { isSealed: true }),
+    ...(site.IsSilent && { isSilent: true }),
   }
 }
 
 export function sitesOf({ sites }: Findings): Site[] {
-  return sites.map(({ kind, address, service, state, status, detail, cause, isSealed }) => ({
+  return sites.map(({ kind, address, service, state, status, detail, cause, isSealed, isSilent }) => ({
     Kind: kind,
     Address: address,
     Service: service,
     ...(isSealed && { IsSealed: true as const }),
     State: state,
     ...(status !== undefined && { Status: status }),
+    ...(isSilent && { IsSilent: true as const }),
     Detail: detail,
     ...(cause && { Cause: cause }),
   }))

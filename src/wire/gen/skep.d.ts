@@ -13313,6 +13313,9 @@ export namespace skep {
             /** SiteFinding isSealed. */
             isSealed?: (boolean|null);
 
+            /** SiteFinding isSilent. */
+            isSilent?: (boolean|null);
+
             /**
              * Creates a new SiteFinding instance using the specified properties.
              * @param [properties] Properties to set
@@ -13368,6 +13371,9 @@ export namespace skep {
 
                 /** SiteFinding isSealed */
                 isSealed?: (boolean|null);
+
+                /** SiteFinding isSilent */
+                isSilent?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -20442,6 +20442,7 @@ export const skep = $root.skep = (() => {
             SiteFinding.prototype.detail = "";
             SiteFinding.prototype.cause = null;
             SiteFinding.prototype.isSealed = null;
+            SiteFinding.prototype.isSilent = null;
 
             let $oneOfFields;
 
@@ -20460,6 +20461,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(SiteFinding.prototype, "_isSealed", {
                 get: $util.oneOfGetter($oneOfFields = ["isSealed"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SiteFinding.prototype, "_isSilent", {
+                get: $util.oneOfGetter($oneOfFields = ["isSilent"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -20490,6 +20497,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(58).string(message.cause);
                 if (message.isSealed != null)
                     writer.uint32(64).bool(message.isSealed);
+                if (message.isSilent != null)
+                    writer.uint32(72).bool(message.isSilent);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20587,6 +20596,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.isSealed = reader.bool();
                             message._isSealed = "isSealed";
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            message.isSilent = reader.bool();
+                            message._isSilent = "isSilent";
                             continue;
                         }
                     }

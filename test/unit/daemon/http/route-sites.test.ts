@@ -7,7 +7,7 @@ import type { ProxyTask } from '#agent/http/proxy-state.js'
 import { usualPorts } from '#daemon/http/visit.js'
 import { listRouteChecks } from '#daemon/sites/route-sites.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
-import { describeSiteState } from '#model/monitoring/site.js'
+import { describeSiteState, type SiteVerdict } from '#model/monitoring/site.js'
 import { TaskState } from '#model/task-state.js'
 import { task as newTask } from '#test/support/cluster/objects.js'
 import { eventually } from '#test/support/eventually.js'
@@ -35,7 +35,9 @@ withPrograms(describe, 'haproxy')('whether a route answers', () => {
     await proxy.serve(label, [task], { certificates })
   }
 
-  async function check(ports = [proxy.state.settings.httpPort, proxy.state.settings.httpsPort]): Promise<string> {
+  const check = async (ports?: number[]): Promise<string> => describeSiteState(await judge(ports))
+
+  async function judge(ports = [proxy.state.settings.httpPort, proxy.state.settings.httpsPort]): Promise<SiteVerdict> {
     const deps = {
       view: swarm.store.view(),
       clock: swarm.clock,
@@ -47,7 +49,7 @@ withPrograms(describe, 'haproxy')('whether a route answers', () => {
       proxy: { ports, checkSocket: join(proxy.directory, checkSocket) },
     }
     const [site = assert.fail('no site')] = listRouteChecks(deps, ({ id }) => id === 'web')
-    return describeSiteState(await site.run())
+    return site.run()
   }
 
   before(async () => {
@@ -120,9 +122,9 @@ withPrograms(describe, 'haproxy')('whether a route answers', () => {
     const { httpPort, httpsPort } = proxy.state.settings
     await swarm.setConfig({ httpPort, httpsPort, proxyProtocolSources: ['127.0.0.0/8'] })
     answer = () => undefined
-    const state = check()
+    const verdict = judge()
     await eventually('the task has the request', () => requests.length > 0)
     await swarm.clock.advance(answerWithinMs)
-    assert.equal(await state, 'does not answer: timeout after 10 s')
+    assert.deepEqual(await verdict, { State: 'fails', Detail: 'timeout after 10 s', IsSilent: true })
   })
 })

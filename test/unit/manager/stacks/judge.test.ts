@@ -98,17 +98,33 @@ describe('the judge', () => {
     assert.equal(shop.outcomes()?.[2], '3 deploy failed')
   })
 
-  it('gives a site that answers 502 the ten minutes of a slow start, if the stack has data', async () => {
+  for (const starting of [
+    { Status: 502, Detail: 'status 502' },
+    { IsSilent: true, Detail: 'timeout after 10 s' },
+  ] as const)
+    it(`gives a site with a ${starting.Detail} the ten minutes of a slow start, if the stack has data`, async () => {
+      await using shop = await startSite()
+      const db = member('db', 'db:1', {}, { mounts: [volumeMount('shop_rows')] })
+      await shop.deploy(web('web:1'), db)
+      await shop.begin({ services: [worker('worker:2')] })
+      shop.site.answer = () => ({ State: 'fails', ...starting })
+      await shop.manager.pass(500_000, 10_000)
+      const open = (await shop.control.getRevision('shop', 3)).revision
+      assert.equal(open.message, `web: waits up to 600 s for https://shop.test to answer (${starting.Detail})`)
+      await shop.finish()
+      assert.equal(shop.outcomes()?.[2], '3 deploy failed')
+    })
+
+  it('gives that time to a sealed copy whose first page is slow, unless it is asked about this moment', async () => {
     await using shop = await startSite()
-    const db = member('db', 'db:1', {}, { mounts: [volumeMount('shop_rows')] })
-    await shop.deploy(web('web:1'), db)
-    await shop.begin({ services: [worker('worker:2')] })
-    shop.site.answer = () => ({ State: 'fails', Status: 502, Detail: 'status 502' })
-    await shop.manager.pass(500_000, 10_000)
-    const open = (await shop.control.getRevision('shop', 3)).revision
-    assert.equal(open.message, 'web: waits up to 600 s for https://shop.test to answer (status 502)')
-    await shop.finish()
-    assert.equal(shop.outcomes()?.[2], '3 deploy failed')
+    await shop.deploy(web('web:1'), member('db', 'db:1', {}, { mounts: [volumeMount('shop_rows')] }))
+    const { answer } = shop.site
+    shop.site.answer = () => ({ State: 'fails', IsSealed: true, IsSilent: true, Detail: 'timeout after 10 s' })
+    const [patient, hasty] = [shop.judge(true), shop.judge(false)]
+    await shop.pass(100)
+    shop.site.answer = answer
+    await shop.pass(30)
+    assert.deepEqual([(await patient).outcome, (await hasty).outcome], ['completed', 'failed'])
   })
 
   it('rolls back a version whose site answers 500, also under another leader', async () => {
