@@ -2,12 +2,14 @@ import { strict as assert } from 'node:assert'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { splitWords } from '#base/words.js'
+import type { Role } from '#model/access/user.js'
 import type { LabHost, Outcome } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
 import { skepProgram } from '../../lab/skep-in-process.js'
 import { containerIds, printLogs, running, startSwarm, tasks } from '../../lab/swarm.js'
 import { findCommands, followAdvice } from '../../support/advice.js'
 import { eventually } from '../../support/eventually.js'
+import { addLabUser } from '../../support/hosts/lab-users.js'
 
 const script = 'trap "echo reloaded" HUP; echo "$$NAME started"; while :; do sleep 1d & wait; done'
 const service = (name: string, more: object = {}): object => ({
@@ -152,6 +154,26 @@ describe("Compose's commands in the directory of a stack, whose tasks run on ano
     assert.match(await skep('stack deploy -d'), /shop_web/)
     assert.match(await skep('stack rm', 1), /requires at least 1 argument/)
     assert.match(await skep('stack ps', 1, { cwd: lab.folder }), /'skep stack ps' requires the name of a stack/)
+  })
+
+  it('gives users only what their roles allow', async () => {
+    const as = async (role: Role, stack: string): Promise<(line: string, code?: number) => Promise<string>> => {
+      const { name } = await addLabUser(manager, `${role}-${stack}`, role, [stack])
+      return async (line, code = 0) => {
+        const words = ['-C', folder, process.execPath, skepProgram, '-c', name, ...splitWords(line)]
+        const { stdout, stderr, ...outcome } = await manager.run('env', words, { input: '' })
+        assert.equal(outcome.code, code, `${name}: skep ${line}\n${stdout}${stderr}`)
+        return stdout + stderr
+      }
+    }
+    const [viewer, deployer, other] = [await as('viewer', 'shop'), await as('deployer', 'shop'), await as('deployer', 'blog')]
+    assert.equal(await viewer('compose ps --services'), 'db\nweb\n')
+    assert.match(await viewer('compose logs web'), /web started/)
+    for (const line of ['compose exec web true', 'exec web true', 'compose restart web', 'compose scale web=2'])
+      assert.match(await viewer(line, 1), /viewer/, line)
+    assert.equal(await deployer(`exec db ${echoName}`), 'db\n')
+    assert.equal(await deployer(`compose exec web ${echoName}`), 'web\n')
+    for (const line of ['compose exec web true', 'compose restart', 'compose stop']) await other(line, 1)
   })
 
   it('does not take the stack for that of another project in a directory of the same name', async () => {

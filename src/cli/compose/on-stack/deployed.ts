@@ -5,6 +5,7 @@ import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
 import { shortName, stackLabel } from '#model/stacks/stack.js'
 import type { Context } from '../../context.js'
+import { checkRights } from '../../rights.js'
 import { listStackServices, ofStack } from '../../stack/names.js'
 import { findLocalProject, type LocalProject } from '../../stack/own-stack/local-project.js'
 import { escapeInLines } from '../../terminal-text.js'
@@ -35,12 +36,16 @@ export async function findDeployedStack(
   const project = await findLocalProject(context)
   if (await runsAsProject(context, project.name)) return undefined
   const stacks = await listStacks(context, project.name, mayNotKnow)
-  if (stacks.length === 0) return undefined
-  const { findOwnStack, hasServices } = await import('../../stack/own-stack/resolve.js')
-  const naming = (stack: string): string => `with "skep compose -p ${stack}"`
-  const json = await findOwnStack(context, project, stacks.filter(hasServices), naming)
+  const json = stacks.length > 0 ? await chooseRunning(context, project, stacks) : undefined
+  // The list lacks the stacks that the user may not see.
+  if (!json && project.name !== '') await checkRights(context, 'viewer', project.name)
   const stack = json && (await describeStack(context, project, json))
   return stack?.services.size ? stack : undefined
+}
+
+async function chooseRunning(context: Context, project: LocalProject, stacks: StackJson[]): Promise<StackJson | undefined> {
+  const { findOwnStack, hasServices } = await import('../../stack/own-stack/resolve.js')
+  return findOwnStack(context, project, stacks.filter(hasServices), (stack) => `with "skep compose -p ${stack}"`)
 }
 
 /** The containers of `compose run` do not count, because they outlive `down`. */
@@ -84,14 +89,14 @@ function noneIfRefused(thrown: unknown): never[] {
 }
 
 async function describeStack(context: Context, project: LocalProject, json: StackJson): Promise<DeployedStack> {
-  const { Name: name } = json
+  const [{ Name: name }, { namedFiles }] = [json, project]
   const { file: files, 'env-file': envFiles, profile: profiles } = rootFlags(context)
   const [all, keys] = await Promise.all([
     listStackServices(context.api, name),
-    files.length > 0 ? project.readKeys() : undefined,
+    namedFiles.length > 0 ? project.readKeys() : undefined,
   ])
-  if (files.length > 0 && !keys)
-    throw conflict(`The services of ${files.join(', ')} cannot be read. To see why, run the verb config with them.`)
+  if (namedFiles.length > 0 && !keys)
+    throw conflict(`The services of ${namedFiles.join(', ')} cannot be read. To see why, run the verb config with them.`)
   const services = all
     .map((service) => [shortName(name, service.Spec?.Name ?? ''), service] as const)
     .filter(([key]) => keys?.includes(key) ?? true)
