@@ -185,9 +185,9 @@ volumes: {data: {}}
   })
 
   it('keeps the project from starting beside the stack', async () => {
-    const { code, stderr } = await compose('run', '--rm', '--no-deps', '-T', 'db', 'true')
-    assert.notEqual(code, 0)
-    assert.match(stderr, /the service blog_db writes to the volume blog_data/)
+    const { code, stderr } = await compose('up', '-d')
+    assert.equal(code, 1)
+    assert.match(stderr, /^blog runs as a stack/m)
     // Docker's client returns only when the refused container has been removed.
     const labels = ['project=blog', 'service=db', 'oneoff=False'].flatMap((label) => [
       '-l',
