@@ -13,7 +13,7 @@ import { checkProject } from './validate.js'
 
 /** The names of Compose files, the preferred first. */
 export const composeFileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml']
-const overrideNames = [
+export const overrideNames = [
   'compose.override.yml',
   'compose.override.yaml',
   'docker-compose.override.yml',

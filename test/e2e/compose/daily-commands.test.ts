@@ -166,7 +166,11 @@ describe("Compose's commands in the directory of a stack, whose tasks run on ano
         return stdout + stderr
       }
     }
-    const [viewer, deployer, other] = [await as('viewer', 'shop'), await as('deployer', 'shop'), await as('deployer', 'blog')]
+    const [viewer, deployer, other] = [
+      await as('viewer', 'shop'),
+      await as('deployer', 'shop'),
+      await as('deployer', 'blog'),
+    ]
     assert.equal(await viewer('compose ps --services'), 'db\nweb\n')
     assert.match(await viewer('compose logs web'), /web started/)
     for (const line of ['compose exec web true', 'exec web true', 'compose restart web', 'compose scale web=2'])

@@ -18,7 +18,7 @@ describe("the choice of a directory's stack", () => {
   })
   const fromFiles = (name: string, ...Files: string[]): KnownStack => ({
     ...stack(name, here),
-    Inputs: { Files, EnvFiles: [], Profiles: [] },
+    Inputs: { Files },
   })
   const stages = [fromFiles('shop'), fromFiles('staging', 'compose.yml', 'staging.yml')]
   const both = [stack('shop', here), stack('staging', here)]
@@ -33,11 +33,21 @@ describe("the choice of a directory's stack", () => {
     ['the one that .env names', { source: 'dotenv' }, both, 'shop'],
     ['none if the command names a new project', { source: 'command', name: 'dev' }, both, undefined],
     ['no other than .env names', { source: 'dotenv' }, [stack('prod', here)], /but \.env calls it shop/],
-    ['neither, if a second clone has the name', { origin: secondClone }, [stack('shop', here), stack('s', secondClone)], /stacks s, shop/],
+    [
+      'neither, if a second clone has the name',
+      { origin: secondClone },
+      [stack('shop', here), stack('s', secondClone)],
+      /stacks s, shop/,
+    ],
     ['its own beside a namesake of a stranger', {}, [stack('shop', stranger), stack('mine', here)], 'mine'],
     ['the stack of the named files', { namedFiles: ['compose.yml', 'staging.yml'] }, stages, 'staging'],
     ['neither for a file that both have', { namedFiles: ['compose.yml'] }, stages, /stacks shop, staging/],
-    ['no namesake for files that it lacks', { namedFiles: ['compose.yml', 'ci.yml'] }, stages, /not deployed from compose.yml and ci.yml/],
+    [
+      'no namesake for files that it lacks',
+      { namedFiles: ['compose.yml', 'ci.yml'] },
+      stages,
+      /not deployed from compose.yml and ci.yml/,
+    ],
     ['none for a script that names the usual file', { namedFiles: ['compose.yml'] }, [fromFiles('prod')], undefined],
     ['a namesake that remembers other files', { keys: ['app'] }, [fromFiles('shop', 'prod.yml')], 'shop'],
     [

@@ -43,7 +43,11 @@ export async function findDeployedStack(
   return stack?.services.size ? stack : undefined
 }
 
-async function chooseRunning(context: Context, project: LocalProject, stacks: StackJson[]): Promise<StackJson | undefined> {
+async function chooseRunning(
+  context: Context,
+  project: LocalProject,
+  stacks: StackJson[],
+): Promise<StackJson | undefined> {
   const { findOwnStack, hasServices } = await import('../../stack/own-stack/resolve.js')
   return findOwnStack(context, project, stacks.filter(hasServices), (stack) => `with "skep compose -p ${stack}"`)
 }
@@ -96,7 +100,9 @@ async function describeStack(context: Context, project: LocalProject, json: Stac
     namedFiles.length > 0 ? project.readKeys() : undefined,
   ])
   if (namedFiles.length > 0 && !keys)
-    throw conflict(`The services of ${namedFiles.join(', ')} cannot be read. To see why, run the verb config with them.`)
+    throw conflict(
+      `The services of ${namedFiles.join(', ')} cannot be read. To see why, run the verb config with them.`,
+    )
   const services = all
     .map((service) => [shortName(name, service.Spec?.Name ?? ''), service] as const)
     .filter(([key]) => keys?.includes(key) ?? true)

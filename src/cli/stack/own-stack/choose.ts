@@ -15,7 +15,9 @@ export interface ProjectFacts extends Pick<LocalProject, 'name' | 'source' | 'na
   keys: readonly string[] | undefined
 }
 
-export type KnownStack = Pick<StackJson, 'Name' | 'Services' | 'Origin' | 'Source' | 'Inputs'>
+export type KnownStack = Pick<StackJson, 'Name' | 'Services' | 'Origin' | 'Source'> & {
+  Inputs?: { Files: readonly string[] }
+}
 
 /** How the command would name this stack: `in the command`. */
 export type Naming = (stack: string) => string
@@ -37,10 +39,14 @@ export function chooseStack<T extends KnownStack>(
   const own = stacks.filter((stack) =>
     stack === namesake
       ? doubt === undefined
-      : stack.Origin && isSameProject(stack.Origin, origin) && sharesService(project, stack) && hasFiles(project, stack),
+      : stack.Origin &&
+        isSameProject(stack.Origin, origin) &&
+        sharesService(project, stack) &&
+        hasFiles(project, stack),
   )
   // Other files are a second project in the directory, such as `monitoring.yml` or the tests of a script.
-  const isMeant = (stack: T): boolean => (stack === namesake ? sharesService(project, stack) : isOfFiles(project, stack))
+  const isMeant = (stack: T): boolean =>
+    stack === namesake ? sharesService(project, stack) : isOfFiles(project, stack)
   if (namedFiles.length > 0 && ![...own, ...(namesake ? [namesake] : [])].some(isMeant)) return undefined
   const [first] = own
   // `skep deploy` would go to the namesake from a second clone, so the other stack is no safe choice.
