@@ -175,6 +175,8 @@ describe("Compose's commands in the directory of a stack, whose tasks run on ano
     assert.match(await viewer('compose logs web'), /web started/)
     for (const line of ['compose exec web true', 'exec web true', 'compose restart web', 'compose scale web=2'])
       assert.match(await viewer(line, 1), /viewer/, line)
+    assert.match(await deployer('exec db true', 1), /needs the grant --image busybox/)
+    await skep('stack grant --image busybox')
     assert.equal(await deployer(`exec db ${echoName}`), 'db\n')
     assert.equal(await deployer(`compose exec web ${echoName}`), 'web\n')
     for (const line of ['compose exec web true', 'compose restart', 'compose stop']) await other(line, 1)
