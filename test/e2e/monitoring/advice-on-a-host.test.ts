@@ -334,6 +334,7 @@ describe('the advice on a swarm of one host', function () {
       'service runs': ['shop_report', '1'],
       'stack build-log': ['app', commit.slice(0, 7)],
       'stack source': ['app'],
+      'volume export': ['h1', join(lab.folder, 'saved.tar'), 'shop_data'],
       'volume ls': ['h1', 'name=shop'],
       container: ['ended'],
       http: ['shop_web'],
