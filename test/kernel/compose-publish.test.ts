@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { join } from 'node:path'
 import { RegistryProcess } from '#test/support/registries/registry-process.js'
+import { FakeDaemon } from '#test/unit/cli/support/fake-daemon.js'
 import { runLine } from '#test/unit/cli/support/run-line.js'
 import { ProjectFolder } from '#test/unit/compose/support.js'
 
@@ -16,9 +17,10 @@ describe('skep compose publish', () => {
     await registry[Symbol.asyncDispose]()
   })
 
-  const run = (line: string, stdin = ''): ReturnType<typeof runLine> =>
+  const run = (line: string, stdin = '', host?: string): ReturnType<typeof runLine> =>
     runLine(`compose ${line}`, {
       stdin,
+      ...(host !== undefined && { host }),
       environment: { DOCKER_CONFIG: '/nowhere', XDG_CACHE_HOME: join(folder.path, 'cache') },
     })
 
@@ -41,7 +43,9 @@ describe('skep compose publish', () => {
       const { services } = JSON.parse(stdout) as { services: { web: { image: string; environment: unknown } } }
       assert.deepEqual(services.web.environment, { COLOR: 'red', DB_PASSWORD: 'hunter22' })
     }
-    const declined = await run(`-p shop -f oci://${registry.host}/shop:1.1 up -d`, 'n\n')
+    // `up` first asks its daemon whether the project runs as a stack.
+    await using daemon = await FakeDaemon.start({ 'GET /containers/json': [], 'GET /skep/v1/stacks': [] })
+    const declined = await run(`-p shop -f oci://${registry.host}/shop:1.1 up -d`, 'n\n', daemon.host)
     assert.deepEqual([declined.code, declined.stderr], [1, 'operation cancelled by user\n'])
     assert.match(declined.stdout, /^C +c +compose file +no +c$/m)
     const missing = await run(`-p shop -f oci://${registry.host}/shop:none config`)
