@@ -34,6 +34,7 @@ import { rawAuthHeader, withAuth } from '../registry-auth.js'
 import { completeSpec, type CompletionDeps } from '../services/completed-spec.js'
 import { decodeServiceSpec } from '../services/empty-objects.js'
 import { explainStrippedOptions, keepLaterSettings } from '../services/older-commands.js'
+import { stackInputs } from './inputs.js'
 import { findLostImages } from './revision-images.js'
 
 export type RequestDeps = Pick<ApiDeps, 'swarm' | 'networks'> & CompletionDeps
@@ -106,6 +107,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     'Defaults',
     'File',
     'Origin',
+    'Inputs',
     'FirstTasks',
     'FilledVolumes',
     'Builds',
@@ -120,6 +122,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
   const rollbackTo = read('RollbackTo', count, undefined)
   const lifetime = read('Lifetime', text, undefined)
   const origin = read('Origin', stackOrigin, undefined)
+  const inputs = read('Inputs', stackInputs, undefined)
   const images = list('Builds', text)
   const filledVolumes = read('FilledVolumes', mapOf(text), {})
   if (Object.keys(filledVolumes).length > filledVolumesMax)
@@ -151,6 +154,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     ...(lifetime !== undefined && { lifetime: parseLifetime(lifetime) }),
     ...(read('Defaults', flag, false) && { defaults: true }),
     ...(origin && { origin }),
+    ...(inputs && { inputs }),
     ...(file && {
       file: { inactiveServices: file.InactiveServices ?? [], ...(creatable && { hostPaths: { creatable } }) },
     }),
