@@ -9,7 +9,7 @@ import ts from 'typescript'
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 /** Types from other files are written out where they are used. */
 const named =
-  /^src\/(library|client|model\/(\w+\/)?(engine-api|change-plan|running-commit|failed-deployment|copy-summary|revision-snapshot|service-defaults|stack-(history|hold|lifetime|maintenance|origin|source)|(alert|failure|problem)-json|(actor|failure)\.)|base\/errors)/
+  /^src\/(library|client|model\/(\w+\/)?(engine-api|change-plan|running-commit|failed-deployment|copy-summary|revision-snapshot|service-defaults|stack-(history|hold|lifetime|maintenance|origin|source)|(alert|failure|problem)-json|(actor|aftermath|failure|proof|recheck|site)\.)|base\/errors)/
 
 const entry = join(root, 'src/library/main.ts')
 const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), ts.sys.readFile)
@@ -129,7 +129,7 @@ function include(name) {
   const text = found.map((one) => textOf(name, one)).join('\n')
   texts.set(name, text)
   const code = text.replace(/\/\*.*?\*\/|'[^']*'|"[^"]*"/gs, '')
-  for (const word of new Set(code.match(/\b[A-Z]\w*|(?<=\btypeof )\w+/g))) include(word)
+  for (const word of new Set(code.match(/\b[A-Z]\w*|(?<=\btypeof )\w+|(?<=\[)\w+(?=\]:)/g))) include(word)
 }
 const entryFile = program.getSourceFile(entry)
 const library = entryFile && checker.getSymbolAtLocation(entryFile)
