@@ -180,7 +180,7 @@ describe("the data in a project's directories", function () {
     await followAdvice(manager, stdout, 'path-gap.ts: volume move', { fill })
     assert.match(
       await manager.skep('deploy', '--yes', '-f', join(clone, 'compose.yml')),
-      /^Nothing has changed\.\nStack blog runs/,
+      /^Nothing has changed\.\nStack blog has started/,
     )
     assert.equal(await inTask('blog_web', 'cat /files/log'), own + clone)
   })

@@ -106,7 +106,10 @@ describe('skep deploy', function () {
     const tasks = await listTasks()
     const env = { PATH: writeSshStandIn(join(lab.folder, 'ssh'), host.socketPath) }
     const output = await deploy(0, [], { url: 'ssh://ann@192.0.2.9', env })
-    assert.match(output, /^Nothing has changed\.\nService myapp_web answers at http:\/\/192\.0\.2\.9:8000\n$/m)
+    assert.match(
+      output,
+      /^Nothing has changed\.\nService myapp_web answers at http:\/\/192\.0\.2\.9:8000\nWARNING: This computer cannot reach/m,
+    )
     assert.equal(await deploy(0, ['-q']), `Service myapp_web answers at http://${host.ipv4}:8000\n`)
     assert.equal(await listTasks(), tasks)
   })
