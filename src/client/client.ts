@@ -24,7 +24,7 @@ export interface ClientOptions {
   apiVersion?: string
   /** The name or id of a node to use instead, through the manager at `host`. */
   node?: string
-  /** Who makes the changes, for the history of a daemon that has no other name for this client. */
+  /** A name such as `ann@laptop`. A stack's history shows it if the daemon does not know the user. */
   name?: string | undefined
 }
 

@@ -22,12 +22,12 @@ export async function playDailyCommands(side: Side, project: Project): Promise<M
   const seen = new Map<string, Seen>()
   async function type(
     words: string[],
-    look: (stdout: string) => string | Promise<string>,
+    observe: (stdout: string) => string | Promise<string>,
     { code = 0, input = '' } = {},
   ): Promise<void> {
     const outcome = await side.compose(project, words, input)
     const hasWorked = outcome.code === code
-    const text = hasWorked ? await look(outcome.stdout) : `exit code ${outcome.code}: ${outcome.stderr}`
+    const text = hasWorked ? await observe(outcome.stdout) : `exit code ${outcome.code}: ${outcome.stderr}`
     seen.set(words.join(' ').replace(folder, '.'), { hasWorked, text })
   }
   const settled = (): Promise<Replica[]> =>
@@ -36,7 +36,7 @@ export async function playDailyCommands(side: Side, project: Project): Promise<M
     (await settled()).flatMap(({ service, container }) => (service === 'web' ? [container.State?.Pid] : []))
   const compareWith = (before: readonly (number | undefined)[]) => async (): Promise<string> => {
     const now = await processes()
-    return `web runs ${now.length} times, ${now.filter((pid) => !before.includes(pid)).length} of them anew`
+    return `web has ${now.length} processes, ${now.filter((pid) => !before.includes(pid)).length} of them new`
   }
   const folder = join(side.host.folder, 'copies', project.name)
   mkdirSync(folder, { recursive: true })

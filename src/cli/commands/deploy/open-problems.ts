@@ -20,7 +20,7 @@ export async function warnOfOpenProblems({ api, clock, signal, stderr }: Context
   using limit = new TimeLimit(clock, answerMaxMs, () => unavailable('no answer'), signal)
   const report = await api.system.status({ stack }, limit.signal).catch(() => undefined)
   if (!report) return void stderr.write(`WARNING: the swarm has open problems. See "skep status ${stack}".\n`)
-  // What the leader has not recorded yet may be part of the start, and the verdict has said the rest.
+  // A finding without `Since` is not a recorded problem yet, and may only mean that a task is still starting.
   const open = report.Findings.filter((one) => one.Since !== undefined && isOfStacks(one))
   const lines = open.slice(0, shownMax).map(({ Message }) => `PROBLEM: ${Message}`)
   const more = open.length > shownMax ? `${open.length - shownMax} more, and ` : ''

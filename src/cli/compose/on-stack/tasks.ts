@@ -70,7 +70,10 @@ export async function slotsOf({ api }: Context, serviceIds: string[]): Promise<(
   }
 }
 
-/** Of each replica, the tasks that have not ended, or else the last one. A global service's are numbered by node. */
+/**
+ * Lists a service's tasks as Compose lists containers. A replica shows its live tasks, or its newest one if all have ended.
+ * A global service has no slots, so its replicas are numbered in the order of their nodes' names.
+ */
 export function describeTasks(
   key: string,
   service: SwarmService,
