@@ -3,7 +3,7 @@ import { ipamPluginOf } from '#model/network.js'
 import { NodeState } from '#model/node.js'
 import type { Service, SlotAddresses } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
-import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
+import { isFenced } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import { hasSlotAddress, isPlaced, isWanted, taskName, type NetworkAttachment, type Task } from '#model/task.js'
 import { memberKeyOf } from '../orchestrator/rules/members.js'
@@ -126,7 +126,7 @@ export function checkAddressesAreFree(tx: ReadTx, task: Task): void {
 function mayUseAddress(tx: ReadTx, task: Task): boolean {
   if (task.desiredState === TaskState.running) return task.status.state <= TaskState.running
   const node = isPlaced(task) && !isWanted(task) ? tx.get('node', task.nodeId) : undefined
-  return node !== undefined && (node.status.state !== NodeState.down || stopOnDisconnectMs(task.spec) !== undefined)
+  return node !== undefined && (node.status.state !== NodeState.down || isFenced(task))
 }
 
 /** The networks on which the service's slots keep addresses: not those with a fixed address or an IPAM plugin. */

@@ -1,5 +1,5 @@
 import { NodeState } from '#model/node.js'
-import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
+import { isFenced } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import { hasSlotAddress, isPlaced, type NetworkAttachment, type Task } from '#model/task.js'
 import type { ReadTx } from '../store/store.js'
@@ -18,7 +18,7 @@ export function withoutStrandedAddresses(tx: ReadTx, networkIds: ReadonlySet<str
     .filter(({ status }) => status.state === NodeState.down)
     .flatMap(({ id }) => tx.tasksByNode(id))
     .filter((task) => isPlaced(task) && task.desiredState > TaskState.complete && task.networks.some(isNeeded))
-    .filter(({ spec }) => stopOnDisconnectMs(spec) === undefined)
+    .filter((task) => !isFenced(task))
     .filter((task) => !hasSlotAddress(task) || !tx.get('service', task.serviceId)?.slotAddresses)
     .map((task) => ({
       ...task,

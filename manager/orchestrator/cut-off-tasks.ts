@@ -1,6 +1,6 @@
 import { defaults } from '#model/defaults.js'
 import { NodeState, type Node } from '#model/node.js'
-import { firstContactMs, stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
+import { fenceMsOf, firstContactMs } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task, type TaskStatus } from '#model/task.js'
 import { errorFields } from '#model/monitoring/failure-message.js'
@@ -13,8 +13,9 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 const marginMs = firstContactMs + 10_000
 
 /** How long after it was found down a node has stopped the task by itself. Undefined if it does not. */
-export function stoppedAfterMs({ spec }: Pick<Task, 'spec'>): number | undefined {
-  const afterMs = stopOnDisconnectMs(spec)
+export function stoppedAfterMs(task: Pick<Task, 'spec' | 'fence'>): number | undefined {
+  const { spec } = task
+  const afterMs = fenceMsOf(task)
   if (afterMs === undefined) return undefined
   const { stopGracePeriodNs = defaults.stopGracePeriodNs, preStop = [] } = spec.container ?? {}
   // Hooks have a grace period of their own.

@@ -1,6 +1,6 @@
 import { NodeState } from '#model/node.js'
 import { isOneOff, oneOffSharesLabel } from '#model/jobs/one-off.js'
-import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
+import { isFenced } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import { writtenStorageOf } from '#model/services/task-storage.js'
 import { isPlaced, taskName, type Task } from '#model/task.js'
@@ -41,8 +41,9 @@ function isOnlyWriter({ serviceAnnotations }: Task): boolean {
 }
 
 /** As between the tasks of a service, nobody waits for a node that is down, unless it stops the task by itself. */
-function isGivenUp(tx: ReadTx, { nodeId, spec }: Task): boolean {
+function isGivenUp(tx: ReadTx, task: Task): boolean {
+  const { nodeId } = task
   if (nodeId === '') return false
   const node = tx.get('node', nodeId)
-  return !node || (node.status.state === NodeState.down && stopOnDisconnectMs(spec) === undefined)
+  return !node || (node.status.state === NodeState.down && !isFenced(task))
 }

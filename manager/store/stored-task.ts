@@ -23,6 +23,7 @@ type CopiedTask = Lists<
   | 'hasDefaults'
   | 'hostname'
   | 'filesFrom'
+  | 'fence'
   | 'stop'
 >
 type CopiedStatus = Lists<
@@ -73,6 +74,7 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
   if (task.listenedBefore) stored.listenedBefore = task.listenedBefore
   if (task.hasDefaults) stored.hasDefaults = true
   if (task.hostname) stored.hostname = task.hostname
+  if (task.fence) stored.fence = task.fence
   if (task.filesFrom) stored.filesFrom = task.filesFrom
   if (task.stop) stored.stop = task.stop
   return stored

@@ -1,10 +1,12 @@
 import { messageOf } from '#base/errors.js'
 import { guessSetting, labelInFile } from '#model/settings/advice.js'
 import { backupSettings } from '#model/settings/backup-settings.js'
+import { failoverSettings } from '#model/settings/failover-settings.js'
 import type { Carrier, Setting } from '#model/settings/setting.js'
 import { labelTextFor, respellLabels, settings } from '#model/settings/settings.js'
 import { limited } from '#model/settings/warnings.js'
 import { explainIgnoredBackupKeys } from './backup-keys.js'
+import { explainIgnoredFailoverKeys } from './failover-keys.js'
 import { explainPublicPorts } from './ports.js'
 import type { ComposeFile, Service } from './specification.js'
 import { explainIgnoredSnapshotKeys } from './snapshot-keys.js'
@@ -58,6 +60,7 @@ export function ignoredSettingKeys(file: ComposeFile): string[] {
   const found = [
     ...explainIgnoredBackupKeys(file),
     ...explainIgnoredSnapshotKeys(file),
+    ...explainIgnoredFailoverKeys(file),
     ...Object.entries(services).flatMap(([name, service]) => [
       ...strayKeys(`services.${name}`, service, true),
       ...strayKeysBelow(`services.${name}.deploy`, service.deploy),
@@ -66,7 +69,7 @@ export function ignoredSettingKeys(file: ComposeFile): string[] {
       ...overriddenLabels(`services.${name}.labels`, 'container', service.labels, service),
     ]),
     ...Object.entries(volumes).flatMap(([name, volume]) => {
-      const { 'x-backup': _, 'x-snapshot': _known, ...others } = volume ?? {}
+      const { 'x-backup': _, 'x-snapshot': _known, 'x-failover': _also, ...others } = volume ?? {}
       return strayKeys(`volumes.${name}`, others, false)
     }),
   ]
@@ -77,7 +80,7 @@ function strayKeys(path: string, mapping: object, isService: boolean): string[] 
   return Object.keys(mapping).flatMap((key) => {
     const meant = key.startsWith('x-') ? guessSetting(key.replace(/^x-(skep[._-])?/i, '')) : undefined
     if (!meant || (isService && key === meant.composeKey)) return []
-    if (meant === backupSettings.schedule || meant === backupSettings.snapshot)
+    if (meant === backupSettings.schedule || meant === backupSettings.snapshot || meant === failoverSettings.mode)
       return `${path}.${key} has no effect. Did you mean ${meant.label.replace('skep.', 'x-')} at the top of the file, or in a volume?`
     const { composeKey: rightKey } = meant
     const remedy = rightKey

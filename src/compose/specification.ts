@@ -2,6 +2,7 @@ import { settings } from '#model/settings/settings.js'
 import { anyOf } from './json-schema.js'
 import { fileReferences, volumes } from './mounts.js'
 import { stackBackup, volumeBackup } from './backup-keys.js'
+import { stackFailover, volumeFailover } from './failover-keys.js'
 import { pathKindsByPath } from './path-kinds.js'
 import { buildContext, contextPath, path } from './paths.js'
 import { ports } from './ports.js'
@@ -395,6 +396,7 @@ export const volume = mapping({
   labels,
   'x-backup': volumeBackup,
   'x-snapshot': volumeSnapshot,
+  'x-failover': volumeFailover,
 })
 export type Volume = Read<typeof volume>
 
@@ -436,6 +438,7 @@ export const composeFile = mapping({
   models: namedMapping(model, { pattern: name }),
   'x-backup': stackBackup,
   'x-snapshot': stackSnapshot,
+  'x-failover': stackFailover,
   'x-paths': pathKindsByPath,
 })
 export type ComposeFile = Read<typeof composeFile>

@@ -64,6 +64,15 @@ export interface Task {
   filesFrom?: string
   /** Its service was stopped. That frees its slot, whatever its restart policy says. Older nodes ignore `graceSeconds`. */
   stop?: { graceSeconds?: number }
+  /** `x-failover` has its node stop it when cut off. The leader sets and removes this while the task runs. */
+  fence?: TaskFence
+}
+
+export interface TaskFence {
+  /** The task's version when it got this fence. It tells the node's answer from one about an earlier fence. */
+  version: number
+  /** The node has stored the fence, or has never known the task without it. Only then do the managers rely on it. */
+  isConfirmed: boolean
 }
 
 /** The TCP ports on which others can reach a task's program, in ascending order. */

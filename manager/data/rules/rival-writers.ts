@@ -13,7 +13,7 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
 import { countSleepingSlots } from '#model/services/sleep.js'
-import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
+import { isFenced } from '#model/services/stop-on-disconnect.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { isPlaced, taskName, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
@@ -107,7 +107,7 @@ function rivalNamesOf(tx: ReadTx, { spec: { name }, replaces }: Service, task: V
 /** As between the tasks of a service, nobody waits for a node that is down, unless it stops the task by itself. */
 function mayStillRun(tx: ReadTx, task: Task): boolean {
   const node = isPlaced(task) ? tx.get('node', task.nodeId) : undefined
-  return node !== undefined && (node.status.state !== NodeState.down || stopOnDisconnectMs(task.spec) !== undefined)
+  return node !== undefined && (node.status.state !== NodeState.down || isFenced(task))
 }
 
 function awaitsNode({ status, desiredState }: Task): boolean {

@@ -2,7 +2,7 @@ import { dataOf, mayHaveUnknownData, type DataUser } from '#model/data/task-data
 import { defaults } from '#model/defaults.js'
 import { nodeName } from '#model/node.js'
 import { conditionAllows, restartDelayMs } from '#model/services/restart-policy.js'
-import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
+import { isFenced } from '#model/services/stop-on-disconnect.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { isUnreachable } from '#model/hosts/unreachable-host.js'
 import { recordDecision } from '../../activities/rules/decisions.js'
@@ -21,7 +21,7 @@ export function mayLeaveEarly(task: DataUser & Pick<Task, 'status' | 'jobIterati
     dataOf(task).length === 0 &&
     !mayHaveUnknownData(task) &&
     task.spec.networks.every(({ addresses, macAddress }) => addresses.length === 0 && macAddress === undefined) &&
-    stopOnDisconnectMs(task.spec) === undefined &&
+    !isFenced(task) &&
     conditionAllows(task, false) &&
     restartDelayMs(task) <= defaults.restartDelayNs / 1e6
   )

@@ -1,6 +1,6 @@
 import { NodeState } from '#model/node.js'
 import { UpdateOrder, type Service } from '#model/service.js'
-import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
+import { isFenced } from '#model/services/stop-on-disconnect.js'
 import { hasSlotAddress, isPlaced, writtenSources, type Task } from '#model/task.js'
 import { isGivenUpEarly } from './early-replacement.js'
 import type { ReadTx } from '../../store/store.js'
@@ -12,7 +12,7 @@ import { rolloutConfigOf } from '../update/order.js'
 /** Whether the task may run and its end will become known: its node reports it, or stops it while it is cut off. */
 export function isAwaitable(tx: ReadTx, task: Task): boolean {
   const node = isPlaced(task) && !isGivenUpEarly(tx, task) ? tx.get('node', task.nodeId) : undefined
-  return node !== undefined && (node.status.state !== NodeState.down || stopOnDisconnectMs(task.spec) !== undefined)
+  return node !== undefined && (node.status.state !== NodeState.down || isFenced(task))
 }
 
 /**
@@ -27,12 +27,10 @@ export function taskToAwait(tx: ReadTx, task: NewTask): Task | undefined {
   const isBlocking = (old: Task): boolean => {
     if (!isAwaitable(tx, old)) return false
     if (old.serviceId !== service.id) return tx.get('service', old.serviceId) === undefined
-    return !isWanted(old) && (stopsFirst || stopsOnDisconnect(old))
+    return !isWanted(old) && (stopsFirst || isFenced(old))
   }
   return othersInSlot(tx, task).find(isBlocking) ?? earlierWriters(tx, service, task).find(isBlocking)
 }
-
-const stopsOnDisconnect = ({ spec }: Pick<Task, 'spec'>): boolean => stopOnDisconnectMs(spec) !== undefined
 
 /**
  * Tasks that may have the task's data open on other nodes, because it is on a share: the tasks in its slot of a service
@@ -40,7 +38,7 @@ const stopsOnDisconnect = ({ spec }: Pick<Task, 'spec'>): boolean => stopOnDisco
  */
 function earlierWriters(tx: ReadTx, { spec }: Service, task: NewTask): Task[] {
   const sources = writtenSources(task)
-  if (task.slot === 0 || (sources.length === 0 && !stopsOnDisconnect(task))) return []
+  if (task.slot === 0 || (sources.length === 0 && !isFenced(task))) return []
   const isAlone = spec.mode.kind === 'replicated' && spec.mode.replicas === 1
   const sharesData = (old: Task): boolean =>
     writtenSources(old).some(
@@ -48,5 +46,5 @@ function earlierWriters(tx: ReadTx, { spec }: Service, task: NewTask): Task[] {
     )
   return tx
     .tasksWithData(spec.name, isAlone ? undefined : task.slot)
-    .filter((old) => old.id !== task.id && (stopsOnDisconnect(old) || sharesData(old)))
+    .filter((old) => old.id !== task.id && (isFenced(old) || sharesData(old)))
 }

@@ -1,6 +1,6 @@
 import { isUnreachable } from '#model/hosts/unreachable-host.js'
 import { NodeState } from '#model/node.js'
-import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
+import { isFenced } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import { hasSlotAddress, isPlaced, markOf, type NetworkAttachment, type Task } from '#model/task.js'
 import type { ReadTx } from '../../store/store.js'
@@ -29,7 +29,7 @@ export function risksDoubleAddress(tx: ReadTx, task: Task, nodeId: string): bool
     if (task.desiredState === TaskState.running) return true
     const node = tx.get('node', old.nodeId)
     const isLost = !node || node.status.state === NodeState.down || isUnreachable(node)
-    return isLost && stopOnDisconnectMs(old.spec) === undefined
+    return isLost && !isFenced(old)
   })
 }
 

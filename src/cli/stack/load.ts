@@ -8,6 +8,7 @@ import { activeProfiles, findComposeFiles, hasProfile } from '#compose/project.j
 import { refuseIfRequired, withServiceFiles, type MissingEnvFile } from '#compose/service-files.js'
 import type { ComposeFile, Service } from '#compose/specification.js'
 import { dependencyCycles } from '#compose/validate.js'
+import { withFailoverLabels } from '#compose/failover-keys.js'
 import { withSnapshotLabels } from '#compose/snapshot-keys.js'
 import type { StackInputsJson } from '#model/stacks/stack-inputs.js'
 import { commitVariable, withCommitArgument } from './commit-variable.js'
@@ -151,7 +152,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     ...(data.keptSecrets.length > 0 && { keptSecrets: data.keptSecrets }),
   }
   // A schedule may be a variable.
-  return options.interpolate ? withSnapshotLabels(withBackupLabels(loaded)) : loaded
+  return options.interpolate ? withFailoverLabels(withSnapshotLabels(withBackupLabels(loaded))) : loaded
 }
 
 /** A build without a context is of the Compose file's directory, wherever the command runs. */

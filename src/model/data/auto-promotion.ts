@@ -13,6 +13,12 @@ export function asksForAutoPromotion({ container }: TaskSpec): boolean {
   return (container?.mounts ?? []).some(({ volume }) => isAutomatic(volume?.labels))
 }
 
+/** Whether a mount asks that its standby copy waits for a command, and none asks otherwise. */
+export function asksForManualPromotion(task: TaskSpec): boolean {
+  const mounts = task.container?.mounts ?? []
+  return mounts.some(({ volume }) => volume?.labels[CopyLabel.promote] === 'manual') && !asksForAutoPromotion(task)
+}
+
 /** Throws `invalid` if the task could go on writing on a node that is cut off, after its copy was promoted. */
 export function checkAutoPromotion(task: TaskSpec): void {
   if (asksForAutoPromotion(task) && stopOnDisconnectMs(task) === undefined)

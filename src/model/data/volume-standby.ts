@@ -31,6 +31,8 @@ export interface VolumeStandby {
   restoredAtMs?: number
   /** Set from a round whose freeze ran into its limit until the next good one. */
   overrun?: FreezeOverrun
+  /** The primary, while `x-failover` has fenced all tasks that use the volumes there. It outlasts the records of those tasks. */
+  fencedNodeId?: NodeId
 }
 
 export interface FreezeOverrun {
@@ -53,6 +55,8 @@ export interface StandbyCopy {
   stamp?: string
   /** Set if a volume has been restored since, so that a promotion would undo the restore. */
   isBeforeRestore?: boolean
+  /** Set if the primary has worked on for so long after this copy that `x-failover` does not promote it unasked. */
+  isFarBehind?: boolean
   /** What the last full comparison has found, and repaired, that earlier rounds had missed. */
   mismatch?: string
   /** The freezes of the latest rounds to this node, with this copy's own at the end. */

@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { parseDuration } from '#base/values.js'
 import type { ServiceSpec, TaskSpec } from '../service.js'
+import type { Task } from '../task.js'
 
 /**
  * A label of a service's containers, with a duration. A node that has had no manager for so long stops the task, and the
@@ -21,6 +22,21 @@ export function stopOnDisconnectMs({ container }: Pick<TaskSpec, 'container'>): 
   const ns = text === undefined ? undefined : parseDuration(text)
   return ns !== undefined && ns > 0 ? ns / 1e6 : undefined
 }
+
+/** Whether the label says that the task runs on without a manager, which overrules `x-failover`. */
+export function refusesFence(spec: Pick<TaskSpec, 'container'>): boolean {
+  return spec.container?.labels[stopOnDisconnectLabel] !== undefined && stopOnDisconnectMs(spec) === undefined
+}
+
+/** The duration of the fence that `x-failover` gives a task. */
+const failoverFenceMs = 30_000
+
+/** After how long without a manager the managers can rely on the task's node to stop it. Undefined if they cannot. */
+export function fenceMsOf({ spec, fence }: Pick<Task, 'spec' | 'fence'>): number | undefined {
+  return stopOnDisconnectMs(spec) ?? (fence?.isConfirmed ? failoverFenceMs : undefined)
+}
+
+export const isFenced = (task: Pick<Task, 'spec' | 'fence'>): boolean => fenceMsOf(task) !== undefined
 
 /** Timers hold no more than 24 days. */
 const durationMaxNs = 7 * 24 * 3600 * 1e9

@@ -1,5 +1,6 @@
 import { backupSettings } from './backup-settings.js'
 import { containerSettings } from './container-settings.js'
+import { failoverSettings } from './failover-settings.js'
 import { scheduleSettings } from './schedule-settings.js'
 import { serviceSettings } from './service-settings.js'
 import type { Carrier, Setting, SpecFeature } from './setting.js'
@@ -16,6 +17,7 @@ export const settings: readonly Setting[] = [
   serviceSettings,
   scheduleSettings,
   backupSettings,
+  failoverSettings,
   containerSettings,
   volumeSettings,
 ].flatMap((group) => Object.values<Setting>(group))

@@ -3232,6 +3232,9 @@ export namespace skep {
             /** Task stop. */
             stop?: (skep.v1.TaskStop.$Properties|null);
 
+            /** Task fence. */
+            fence?: (skep.v1.TaskFence.$Properties|null);
+
             /**
              * Creates a new Task instance using the specified properties.
              * @param [properties] Properties to set
@@ -3351,12 +3354,86 @@ export namespace skep {
                 /** Task stop */
                 stop?: (skep.v1.TaskStop.$Properties|null);
 
+                /** Task fence */
+                fence?: (skep.v1.TaskFence.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Task. */
             type $Shape = skep.v1.Task.$Properties;
+        }
+
+        /**
+         * Properties of a TaskFence.
+         * @deprecated Use skep.v1.TaskFence.$Properties instead.
+         */
+        interface ITaskFence extends skep.v1.TaskFence.$Properties {
+        }
+
+        /** Represents a TaskFence. */
+        class TaskFence {
+
+            /**
+             * Constructs a new TaskFence.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.TaskFence.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TaskFence version. */
+            version: number;
+
+            /** TaskFence isConfirmed. */
+            isConfirmed: boolean;
+
+            /**
+             * Creates a new TaskFence instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TaskFence instance
+             */
+            static create(properties: skep.v1.TaskFence.$Shape): skep.v1.TaskFence & skep.v1.TaskFence.$Shape;
+            static create(properties?: skep.v1.TaskFence.$Properties): skep.v1.TaskFence;
+
+            /**
+             * Encodes the specified TaskFence message. Does not implicitly {@link skep.v1.TaskFence.verify|verify} messages.
+             * @param message TaskFence message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.TaskFence.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TaskFence message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.TaskFence & skep.v1.TaskFence.$Shape} TaskFence
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskFence & skep.v1.TaskFence.$Shape;
+        }
+
+        namespace TaskFence {
+
+            /** Properties of a TaskFence. */
+            interface $Properties {
+
+                /** TaskFence version */
+                version?: (number|null);
+
+                /** TaskFence isConfirmed */
+                isConfirmed?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TaskFence. */
+            type $Shape = skep.v1.TaskFence.$Properties;
         }
 
         /**
@@ -11695,6 +11772,9 @@ export namespace skep {
             /** VolumeStandby overrun. */
             overrun?: (skep.v1.FreezeOverrun.$Properties|null);
 
+            /** VolumeStandby fencedNodeId. */
+            fencedNodeId?: (string|null);
+
             /** VolumeStandby errorCode. */
             errorCode?: (string|null);
 
@@ -11774,6 +11854,9 @@ export namespace skep {
 
                 /** VolumeStandby overrun */
                 overrun?: (skep.v1.FreezeOverrun.$Properties|null);
+
+                /** VolumeStandby fencedNodeId */
+                fencedNodeId?: (string|null);
 
                 /** VolumeStandby errorCode */
                 errorCode?: (string|null);
@@ -11903,6 +11986,9 @@ export namespace skep {
             /** StandbyCopy isBeforeRestore. */
             isBeforeRestore?: (boolean|null);
 
+            /** StandbyCopy isFarBehind. */
+            isFarBehind?: (boolean|null);
+
             /** StandbyCopy freezes. */
             freezes?: (skep.v1.Freezes.$Properties|null);
 
@@ -11958,6 +12044,9 @@ export namespace skep {
 
                 /** StandbyCopy isBeforeRestore */
                 isBeforeRestore?: (boolean|null);
+
+                /** StandbyCopy isFarBehind */
+                isFarBehind?: (boolean|null);
 
                 /** StandbyCopy freezes */
                 freezes?: (skep.v1.Freezes.$Properties|null);

@@ -4782,6 +4782,7 @@ export const skep = $root.skep = (() => {
             Task.prototype.hostname = null;
             Task.prototype.filesFrom = null;
             Task.prototype.stop = null;
+            Task.prototype.fence = null;
 
             let $oneOfFields;
 
@@ -4898,6 +4899,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(522).string(message.hostname);
                 if (message.filesFrom != null)
                     writer.uint32(530).string(message.filesFrom);
+                if (message.fence != null)
+                    $root.skep.v1.TaskFence.encode(message.fence, writer.uint32(538).fork(), _depth + 1).ldelim();
                 if (message.isGivenUp != null)
                     writer.uint32(560).bool(message.isGivenUp);
                 if (message.newPaths != null)
@@ -5141,6 +5144,12 @@ export const skep = $root.skep = (() => {
                             message.stop = $root.skep.v1.TaskStop.decode(reader, reader.size(), $undefined, _depth + 1, message.stop);
                             continue;
                         }
+                    case 67: {
+                            if (wireType !== 2)
+                                break;
+                            message.fence = $root.skep.v1.TaskFence.decode(reader, reader.size(), $undefined, _depth + 1, message.fence);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -5159,6 +5168,104 @@ export const skep = $root.skep = (() => {
             };
 
             return Task;
+        })();
+
+        v1.TaskFence = (function() {
+
+            const TaskFence = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            TaskFence.prototype.version = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            TaskFence.prototype.isConfirmed = false;
+
+            TaskFence.create = function(properties) {
+                return new TaskFence(properties);
+            };
+
+            TaskFence.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.version != null && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                    writer.uint32(8).uint64(message.version);
+                if (message.isConfirmed != null && message.isConfirmed !== false)
+                    writer.uint32(16).bool(message.isConfirmed);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            TaskFence.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.TaskFence();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isConfirmed = value;
+                            else
+                                delete message.isConfirmed;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return TaskFence;
         })();
 
         v1.Confinement = (function() {
@@ -17904,6 +18011,7 @@ export const skep = $root.skep = (() => {
             VolumeStandby.prototype.isOverdue = false;
             VolumeStandby.prototype.restoredAtMs = null;
             VolumeStandby.prototype.overrun = null;
+            VolumeStandby.prototype.fencedNodeId = null;
             VolumeStandby.prototype.errorCode = null;
 
             let $oneOfFields;
@@ -17911,6 +18019,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(VolumeStandby.prototype, "_restoredAtMs", {
                 get: $util.oneOfGetter($oneOfFields = ["restoredAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VolumeStandby.prototype, "_fencedNodeId", {
+                get: $util.oneOfGetter($oneOfFields = ["fencedNodeId"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -17965,6 +18079,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.FreezeOverrun.encode(message.overrun, writer.uint32(170).fork(), _depth + 1).ldelim();
                 if (message.errorCode != null)
                     writer.uint32(178).string(message.errorCode);
+                if (message.fencedNodeId != null)
+                    writer.uint32(242).string(message.fencedNodeId);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18118,6 +18234,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.overrun = $root.skep.v1.FreezeOverrun.decode(reader, reader.size(), $undefined, _depth + 1, message.overrun);
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            message.fencedNodeId = reader.stringVerify();
+                            message._fencedNodeId = "fencedNodeId";
                             continue;
                         }
                     case 22: {
@@ -18284,6 +18407,7 @@ export const skep = $root.skep = (() => {
             StandbyCopy.prototype.volumes = $util.emptyArray;
             StandbyCopy.prototype.momentMs = 0;
             StandbyCopy.prototype.isBeforeRestore = null;
+            StandbyCopy.prototype.isFarBehind = null;
             StandbyCopy.prototype.freezes = null;
             StandbyCopy.prototype.mismatch = null;
             StandbyCopy.prototype.stamp = null;
@@ -18293,6 +18417,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(StandbyCopy.prototype, "_isBeforeRestore", {
                 get: $util.oneOfGetter($oneOfFields = ["isBeforeRestore"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StandbyCopy.prototype, "_isFarBehind", {
+                get: $util.oneOfGetter($oneOfFields = ["isFarBehind"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -18336,6 +18466,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(98).string(message.mismatch);
                 if (message.stamp != null)
                     writer.uint32(106).string(message.stamp);
+                if (message.isFarBehind != null)
+                    writer.uint32(160).bool(message.isFarBehind);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18409,6 +18541,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.isBeforeRestore = reader.bool();
                             message._isBeforeRestore = "isBeforeRestore";
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 0)
+                                break;
+                            message.isFarBehind = reader.bool();
+                            message._isFarBehind = "isFarBehind";
                             continue;
                         }
                     case 11: {

@@ -441,6 +441,7 @@ export const anyTask = record<Task>(
     hasDefaults: fc.boolean(),
     hostname: text,
     filesFrom: text,
+    fence: fc.record({ version: fc.nat(), isConfirmed: fc.boolean() }, { noNullPrototype: true }),
     stop: record<NonNullable<Task['stop']>>({ graceSeconds: fc.nat() }, 'graceSeconds'),
     listenedBefore: record({
       ports: list(fc.nat(65_535)),
