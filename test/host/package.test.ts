@@ -41,7 +41,7 @@ describe('a host with the package', function () {
   })
 
   it('has the pages of the manual that "skep doctor" names', async () => {
-    assert.match(await first.output('cat /usr/share/doc/skep/docs/operate/failover.md'), /^# Failover/)
+    assert.match(await first.output('cat /usr/share/doc/skep/docs/reference/failover.md'), /^# Failover/)
   })
 
   it('has nothing that "skep doctor" warns of, until a program is removed', async () => {

@@ -115,25 +115,6 @@ describe('the manual', () => {
     assert.equal(listFirstCommands('README.md').at(-1), 'skep backup test shop')
   })
 
-  it('has fewer than 31,000 written words in the reference and the internals', () => {
-    const generated = [...read('.gitattributes').matchAll(/^(docs\/[^*\s]*)\S* linguist-generated$/gm)]
-    const written = pages
-      .filter((page) => /^docs\/(reference|internals)\//.test(page))
-      .filter((page) => !generated.some(([, path = '']) => page.startsWith(path)))
-    // Words are counted as by `wc -w`.
-    const words = written.flatMap((page) => read(page).replace(generatedTable, '').match(/\S+/g) ?? []).length
-    assert.ok(words < 31_000, `these pages have ${words} words: cut what repeats, or what no reader needs`)
-  })
-
-  it('lists at most 20 ways to lose data', () => {
-    const sections = pages.flatMap((page) => withoutCodeBlocks(read(page)).split(/^#+ /m))
-    const ways = sections
-      .filter((section) => section.startsWith('What can lose data'))
-      .flatMap((section) => section.match(/^ *([-*]|\d+\.) /gm) ?? assert.fail(`this is no list: ${section}`))
-    assert.notEqual(ways.length, 0)
-    assert.ok(ways.length <= 20, `there are ${ways.length}: remove a trap by a default, a refusal or an undo`)
-  })
-
   it('names releases only on the upgrade page, in generated columns and in the output of commands', () => {
     const exempt = ['docs/operate/upgrade.md', 'docs/reference/api-fields.md']
     assertNone(

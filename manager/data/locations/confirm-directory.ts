@@ -50,7 +50,7 @@ export function confirmDirectory(tx: WriteTx, { node: reference, source }: Direc
   const moved = arrived.length > 0 || isHome ? arrived : homes.filter(mayLeave)
   if (moved.length === 0 && !isHome)
     throw conflict(
-      `no task with the directory ${source} has started on ${nodeName(node)}, and that is not its former host: take the node from "skep doctor"`,
+      `no task has used the directory ${source} on ${nodeName(node)}, and none is waiting to move there. "skep doctor" names the node to confirm`,
     )
   for (const home of moved) moveDirectoryHome(tx, home, node)
 }

@@ -182,7 +182,7 @@ export function describeMovedTags(stack: string, targets: readonly Target[]): st
 export function withKeptTagsNote(plan: ChangePlanJson, targets: readonly Target[]): ChangePlanJson {
   const images = new Set(targets.flatMap(({ spec, keepsTag }) => (keepsTag ? (spec.Labels?.[imageLabel] ?? []) : [])))
   if (plan.Changes.length > 0 || images.size === 0) return plan
-  const note = `no registry was asked for a newer ${listSome([...images])}. To take the newest, deploy with --pull always`
+  const note = `skep did not check for a newer ${listSome([...images])}. To take the newest, deploy with --pull always`
   return { ...plan, Notes: [...(plan.Notes ?? []), note] }
 }
 

@@ -44,7 +44,7 @@ export function rivalFindings(
           problem(
             'swarm',
             `Two swarms claimed this node after a forced new swarm, and it joined the new one at ${rfc3339(timeMs)}. Its former state may have changes that the swarm lacks.`,
-            `If nothing is missing, remove ${path}. To open that state, see "Lost quorum" in docs/operate/failover.md.`,
+            `If nothing is missing, remove ${path}. To open that state, see "Lost quorum" in docs/reference/failover.md.`,
           ),
           String(timeMs),
         ),

@@ -7,7 +7,7 @@ export function explainDiskProblem({ kind, detail }: DiskFault, node = 'NODE'): 
     message: asSentence(detail),
     remedy:
       kind === 'disk-hangs'
-        ? 'Check the disk with "dmesg". If it stays hung, turn the host off, and fail over as in docs/operate/failover.md.'
+        ? 'Check the disk with "dmesg". If it stays hung, turn the host off, and fail over as in docs/reference/failover.md.'
         : `Move its tasks and volumes with "skep node update --availability drain ${node}", then repair or replace the disk.`,
   }
 }

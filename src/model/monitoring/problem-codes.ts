@@ -84,7 +84,7 @@ export const problemCodes = {
     section: 'between',
     check: 'managers',
     meaning: 'The managers have no leader, so nothing can be changed or replaced.',
-    remedy: 'Bring more than half of the managers back. See docs/operate/failover.md.',
+    remedy: 'Bring more than half of the managers back. See docs/reference/failover.md.',
   },
   'loop-stuck': {
     section: 'between',

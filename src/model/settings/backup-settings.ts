@@ -52,7 +52,7 @@ export const backupSettings = {
   schedule: declareSetting({
     ...scheduleOption,
     label: 'skep.backup',
-    help: "[schedule](../operate/backups.md#schedules) of the stack's backups, or `off`; set by the file's `x-backup`",
+    help: "[schedule](backups.md#schedules) of the stack's backups, or `off`; set by the file's `x-backup`",
   }),
 
   test: declareSetting({

@@ -87,7 +87,7 @@ export const volumeSettings = {
     on: 'volume',
     since: '0.2.0',
     isForAgents: true,
-    help: 'how long a [backup or copy](backups.md#snapshots) may pause containers',
+    help: 'how long a [backup or copy](restores.md#how-a-copy-is-made) may pause containers',
     parse: (text) => parseMaxPauseMs(text),
     acceptsWrongValue: true,
     feature: false,
@@ -126,7 +126,7 @@ export const volumeSettings = {
   promote: declareSetting({
     ...copyOption,
     label: CopyLabel.promote,
-    help: '`auto` or `manual` [failover](../operate/failover.md#automatic-failover), for the volume of a service',
+    help: '`auto` or `manual` [failover](failover.md#automatic-failover), for the volume of a service',
     parse: parseStandbyPromotion,
     respell: lowerCase,
     check: ({ task }) => checkAutoPromotion(task),

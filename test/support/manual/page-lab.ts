@@ -101,6 +101,7 @@ export class PageLab {
       const timeoutMs = mismatches.length === 0 ? settleTimeoutMs : settleTimeoutAfterMismatchMs
       const command = await this.adaptCommand(step.command)
       const { code, printed, isAsShown } = await this.runUntilSettled({ ...step, command }, directory, timeoutMs)
+      if (process.env['PAGE_PRINT']) process.stdout.write(`$ ${command}\n${printed}`)
       directory = join(directory, /^cd ([\w.][\w./-]*)$/.exec(command)?.[1] ?? '')
       if (isAsShown) continue
       mismatches.push(

@@ -114,7 +114,7 @@ describe('skep deploy', () => {
       )
       const updated = Object.keys(services).filter((key) => containerOf(`app_${key}`)?.image.endsWith(newest))
       assert.deepEqual(updated, ['always', 'latest'])
-      assert.match((await deploy(file, {}, '--plan')).stdout, /no registry was asked for a newer (a:1\W.*d|d\W.*a:1)\./)
+      assert.match((await deploy(file, {}, '--plan')).stdout, /did not check for a newer (a:1\W.*d|d\W.*a:1)\./)
     })
 
     describe('with newer images', () => {

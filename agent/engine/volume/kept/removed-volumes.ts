@@ -38,7 +38,7 @@ export class RemovedVolumes {
     } catch (thrown) {
       if (kept.find(id)) return 'kept'
       await kept.drop(id)
-      const remedy = 'To delete it for good, remove it with skep and --purge'
+      const remedy = `To delete it for good, run "skep volume rm --purge ${name}"`
       throw internal(`volume ${name} stays, because its data cannot be kept: ${messageOf(thrown)}. ${remedy}`, thrown)
     }
     return 'kept'

@@ -240,7 +240,10 @@ export class Decider {
       return { ...path, hostPath: posix.resolve(await this.serverHome, `./${withSlashes(path.written.slice(1))}`) }
     }
     if (!known && this.file.checkoutRoot !== undefined && isWithin(path.path, this.file.checkoutRoot))
-      return { mistake: 'is to stay a path of the node, where the repository is not: write the absolute path' }
+      return {
+        mistake:
+          'would be a bind mount, but the nodes have no clone of the repository: write the absolute path on the node',
+      }
     return { ...path, hostPath: known ?? path.path }
   }
 }

@@ -210,7 +210,7 @@ describe("a task's data", () => {
       await confirm('n3:/srv/db')
       assert.equal(problems().length, 1)
       assert.equal((await confirm('n2:/srv/db/')).code, 0)
-      assert.match((await confirm('n1:/srv/db')).stderr, /no task .* has started on n1/)
+      assert.match((await confirm('n1:/srv/db')).stderr, /no task has used the directory \/srv\/db on n1/)
       await settle()
       assert.deepEqual([nodesOf('db'), nodesOf('other'), problems()], [['n2'], ['n3'], []])
     })
