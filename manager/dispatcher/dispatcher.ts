@@ -28,6 +28,7 @@ import type {
 } from '#wire/services/dispatcher-service.js'
 import type { CallContext, Empty, Handlers } from '#wire/service-table.js'
 import { stopMembers } from '../data/rules/member-restores.js'
+import { describeHandover } from '../data/rules/orderly-stops.js'
 import { recordMissingVolume } from '../data/rules/vanished-volumes.js'
 import { wakeService } from '../specs/sleep-phase.js'
 import { finishSteps, stepForAWhile } from '../store/steps.js'
@@ -91,7 +92,7 @@ export class Dispatcher {
     this.sessions = new Sessions(ids, clock, () => this.assignmentStreams.restMs)
     const sendTables = (nodeId: string): void => this.networkTables.sendPending(nodeId)
     this.assignmentStreams = new AssignmentStreams({ store, clock, sessions: this.sessions, sendTables })
-    this.updates = new NodeUpdates(store, clock, deps)
+    this.updates = new NodeUpdates(store, clock, { ...deps, hasSession: (id) => this.sessions.has(id) })
     this.liveness = new NodeLiveness({
       ...deps,
       sessions: this.sessions,
@@ -149,6 +150,7 @@ export class Dispatcher {
       const { id } = this.nodeOf(call)
       return this.deps.store.update((tx) => recordMissingVolume(tx, id, missing))
     },
+    describeHandover: async (_, call) => describeHandover(this.deps.store.view(), this.nodeOf(call)),
     stopMembers: async (request, call) => {
       const { id } = this.nodeOf(call)
       return this.deps.store.update((tx) => stopMembers(tx, id, request))

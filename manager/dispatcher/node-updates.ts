@@ -25,6 +25,7 @@ import { BatchWriter } from './batch-writer.js'
 import { batch } from '../store/batch.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Store, WriteTx } from '../store/store.js'
+import { doubtUnheardNodes, withOrderlyStop } from './orderly-stops.js'
 import { doubtMembersAfterBoot, finishReboot } from './reboots.js'
 import { statusToRecord } from './status-batcher.js'
 
@@ -44,10 +45,11 @@ interface NodeUpdate {
 /** Decides whether a task that has run all the time while its node was down may run on. */
 export type KeepSurvivingTask = (tx: WriteTx, node: Node, task: Task) => void
 
-interface SurvivorDeps {
+interface NodeUpdatesDeps {
   /** The id of this manager's node. */
   nodeId: string
   keepSurvivingTask?: KeepSurvivingTask
+  hasSession?: (nodeId: string) => boolean
 }
 
 /** Writes changes of the nodes' status, many in one transaction. */
@@ -57,11 +59,11 @@ export class NodeUpdates {
   constructor(
     store: Store,
     private readonly clock: Clock,
-    private readonly deps: SurvivorDeps = { nodeId: '' },
+    private readonly deps: NodeUpdatesDeps = { nodeId: '' },
   ) {
     this.writer = new BatchWriter(store, merge, (tx, nodeId, update) => {
       const wasDown = tx.get('node', nodeId)?.status.state === 'down'
-      decide(tx, nodeId, update, clock.nowMs())
+      decide(tx, nodeId, update, clock.nowMs(), deps.hasSession)
       if (wasDown && update.survivors) this.offerSurvivors(tx, nodeId, update.survivors)
     })
   }
@@ -165,19 +167,21 @@ function decide(
   nodeId: string,
   { status, description, observedRole, onlyReady }: NodeUpdate,
   nowMs: number,
+  hasSession = (_nodeId: string) => true,
 ): void {
   const node = tx.get('node', nodeId)
   if (!node) return
   const keepsStatus = !status || (onlyReady && node.status.state !== 'ready')
-  const changed: Node = {
+  const changed = withOrderlyStop({
     ...node,
     status: keepsStatus ? node.status : changeStatus(node.status, status),
     ...(description && {
       description: withOwnKeys(tx, nodeId, withNewestSettings(node, sanitizeDescription(description))),
     }),
     ...(observedRole && { observedRole }),
-  }
+  })
   doubtMembersAfterBoot(tx, node, changed)
+  doubtUnheardNodes(tx, node, changed, hasSession)
   if (!deepEqual(changed, node)) tx.update('node', finishReboot(tx, node, withOutages(node, changed, nowMs), nowMs))
 }
 
@@ -212,6 +216,7 @@ function sanitizeDescription({
   restored,
   bootId,
   shutDownBootId,
+  hostStop,
   keyDigest,
   ...rest
 }: NodeDescription): NodeDescription {
@@ -219,6 +224,7 @@ function sanitizeDescription({
     ...rest,
     ...(bootId !== undefined && { bootId: bootId.slice(0, bootIdLengthMax) }),
     ...(shutDownBootId !== undefined && { shutDownBootId: shutDownBootId.slice(0, bootIdLengthMax) }),
+    ...(hostStop && { hostStop: { ...hostStop, id: hostStop.id.slice(0, bootIdLengthMax) } }),
     ...(keyDigest !== undefined && { keyDigest: keyDigest.slice(0, keyDigestLengthMax) }),
     ...(csi && { csi: { drivers: csi.drivers.filter(isSmall).slice(0, csiDriversMax) } }),
     ...(copied && { copied: { volumes: copied.volumes.filter(isCopiedVolume).slice(0, copiedVolumesMax) } }),

@@ -7,6 +7,7 @@ import { BackupJobTable } from '#agent/data/backups/backup-job-table.js'
 import { catalogOpener } from '#agent/data/backups/catalog/restic-catalog.js'
 import { OrderedRestores } from '#agent/data/backups/ordered-restores.js'
 import { markSuperseded } from '#agent/data/moves/superseded.js'
+import { handoverMaxMs } from '#agent/host-handover.js'
 import { stopProxyWithHost } from '#agent/http/proxy-shutdown.js'
 import { ClusterNetworkCalls } from '#agent/network/plugin-calls.js'
 import { beginBuildCall } from '#api/audit/audited-request.js'
@@ -258,7 +259,11 @@ export async function startDaemon(
     scope.defer(() => (withHost ? agent.noteHostShutdown() : undefined))
     scope.use(swarm)
     await swarm.start()
-    scope.defer(() => (withHost ? undefined : announceShutdown(swarm, agent, log)))
+    scope.defer(() =>
+      withHost
+        ? swarm.membership && agent.handOver(swarm.membership.session, ids.objectId())
+        : announceShutdown(swarm, agent, log),
+    )
     const schedules = scope.use(
       new DaemonBackupSchedules({
         parts,
@@ -563,7 +568,8 @@ export async function startDaemon(
       prepareStop: async () => {
         withHost = await serviceManager.isHostStopping()
         const containersSeconds = withHost ? parts.engine.longestStopSeconds() : 0
-        const withinMs = (Math.max(1, config['shutdown-timeout']) + containersSeconds) * 1000
+        const handoverMs = withHost && swarm.membership ? handoverMaxMs : 0
+        const withinMs = (Math.max(1, config['shutdown-timeout']) + containersSeconds) * 1000 + handoverMs
         await serviceManager.reportStopping(withinMs)
         return { withHost, withinMs }
       },

@@ -3,6 +3,7 @@ import { invalid } from '#base/errors.js'
 import { isSameDriver, type CsiDriver } from './data/csi.js'
 import type { CopySettings } from './data/copy-settings.js'
 import type { CopiedVolume, RestoredVolume } from './data/volume-standby.js'
+import type { HostStop, OrderlyStop } from './hosts/orderly-stop.js'
 import type { NodeId } from './ids.js'
 import { parseDiskProblem, parseNodeMessage, parseProxyProblem } from './monitoring/stored-text.js'
 import type { NodeEncryption } from './networks/network-table.js'
@@ -103,6 +104,8 @@ export interface NodeDescription {
   diskFault?: DiskFault
   /** The `bootId` under which skepd last saw its host shut down in good order. */
   shutDownBootId?: string
+  /** Set from the moment when its host begins to shut down. It gets no new tasks. */
+  hostStop?: HostStop
   /** Set while its HTTP proxy does not serve the routes, or not all of them: the cause and the remedy. */
   proxyProblem?: string
   /** Set if that problem keeps the proxy from starting, and has a remedy. Read it with `proxyFaultOf`. */
@@ -224,6 +227,8 @@ export interface Node {
   httpAddress?: string
   /** When it was lost the last few times, the oldest first. Planned absences do not count. */
   outages?: { timesMs: number[] }
+  /** Set while it is away, if it may have stopped in order without a `hostStop`. */
+  orderlyStop?: OrderlyStop
   /** The leader's findings about the paths that services bind. Only services with a gap on some node are listed. */
   paths?: { findings: PathFinding[] }
 }

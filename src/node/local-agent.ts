@@ -9,6 +9,7 @@ import { ContainerExecutor } from '#agent/executor/container-executor.js'
 import { TemporaryError } from '#agent/executor/controller.js'
 import { ChallengeServer, listOuterAddresses } from '#agent/http/name-server/challenge-server.js'
 import { answerMaintenance } from '#agent/http/maintenance-answer.js'
+import { HostHandover, type HandoverDeps } from '#agent/host-handover.js'
 import { NodeProxy } from '#agent/http/node-proxy.js'
 import { proxyDirectoryOf } from '#agent/http/proxy-directory.js'
 import { KeptLogs } from '#agent/logs/kept-logs.js'
@@ -34,6 +35,7 @@ import type { Rng } from '#base/rng.js'
 import { Semaphore } from '#base/semaphore.js'
 import { Sequencer } from '#base/sequencer.js'
 import { newestContainerField } from '#model/containers/container-spec.js'
+import { mountsWithCopies } from '#model/data/copy-labels.js'
 import type { CsiRequest, CsiAnswer } from '#model/data/csi.js'
 import type { PortHolders } from '#model/hosts/port-holder.js'
 import type { Network } from '#model/network.js'
@@ -129,6 +131,7 @@ export class LocalAgent implements AgentSide, Disposable {
   private readonly files: TmpfsFileKeeper
   private readonly keptLogs: KeptLogs
   private readonly shutdowns: Bucket<string>
+  private readonly handover = new HostHandover()
 
   constructor(private readonly deps: LocalAgentDeps) {
     // The first use of a bucket writes, which a failed disk would refuse.
@@ -324,6 +327,19 @@ export class LocalAgent implements AgentSide, Disposable {
     await this.dataPath.handOver(containers.flatMap(({ record }) => record.state.process ?? []))
   }
 
+  /** See `HostHandover`. */
+  handOver(session: HandoverDeps['session'], id: string): Promise<void> {
+    const { parts, clock, log } = this.deps
+    const hasCopies =
+      this.copiedVolumes.describe().copied !== undefined ||
+      this.tasks().some(({ spec }) => mountsWithCopies(spec).length > 0)
+    const stopContainers = async (): Promise<boolean> => {
+      await parts.engine.stopWithHost()
+      return !parts.engine.all().some(({ isUp }) => isUp)
+    }
+    return this.handover.run({ session, id, hasCopies, stopContainers, clock, log })
+  }
+
   /** After the next boot, the managers learn from this that the node was not lost. */
   async noteHostShutdown(): Promise<void> {
     await this.shutdowns
@@ -422,6 +438,7 @@ export class LocalAgent implements AgentSide, Disposable {
       ...(encryption && { encryption }),
       bootId: readSysctl(bootId) ?? '',
       ...(shutDownBootId !== undefined && { shutDownBootId }),
+      ...(this.handover.hostStop && { hostStop: this.handover.hostStop }),
       containerFieldMax: newestContainerField,
       csi: { drivers: storage },
       ...this.copiedVolumes.describe(),

@@ -14,6 +14,7 @@ import { slotHasTask, groupsOn, groupWith } from './groups.js'
 import { hasGivenUpLastPass } from './interrupted-failovers.js'
 import { checkAutomaticPromotion, confirmStandbyPromotion, isPrimaryLost, switchToStandby } from './promotions.js'
 import type { StepDeps } from './steps.js'
+import { explainWaitForHost, hasLastCopy } from '../rules/orderly-stops.js'
 import { stoppedAfterMs } from '../../orchestrator/cut-off-tasks.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
@@ -170,16 +171,16 @@ function failoverAfterMs(tx: ReadTx, standby: VolumeStandby, nowMs: number): num
   const tasks = tx
     .tasksByNode(primaryId)
     .filter((task) => localVolumesOf(task).some(({ name }) => volumes.includes(name)))
-  if (tasks.some(isPlaced)) return Infinity
+  if (tasks.some(isPlaced) || explainWaitForHost(tx, standby) !== undefined) return Infinity
+  // The containers have stopped. "skep node reboot" leaves volumes where they are, unless their host stays away.
+  if (hasLastCopy(tx, standby)) return isRebooting(tx.get('node', primaryId)) ? rebootGraceMs : 0
   // The managers also give up tasks that never stop by themselves: after a day, and with their node.
   const isGivenUp = ({ status }: Task): boolean =>
     status.state === TaskState.orphaned && status.timestampMs >= (last?.momentMs ?? 0)
   const specs = [...tasks.filter(isGivenUp).map(({ spec }) => spec), ...slots.map(({ service }) => service.spec.task)]
-  // A promotion loses the latest writes, and a host that reboots is expected back with them.
-  const graceMs = isRebooting(tx.get('node', primaryId)) ? rebootGraceMs : 0
   const stoppedMs = Math.max(...specs.map((spec) => stoppedAfterMs({ spec }) ?? Infinity))
   // The failed move has seen the tasks stop, and the node may be back before the usual time is over.
-  return Math.max(graceMs, stoppedMs < Infinity && hasGivenUpLastPass(tx, standby) ? 0 : stoppedMs)
+  return stoppedMs < Infinity && hasGivenUpLastPass(tx, standby) ? 0 : stoppedMs
 }
 
 /** The loop behind the label `skep.promote=auto`. Start it while leading. */

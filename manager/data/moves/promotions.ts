@@ -21,6 +21,7 @@ import { relocateVolumes, type MoveDeps } from './transitions.js'
 import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { tasksUsingVolumes } from '../rules/moving-tasks.js'
+import { checkOrderlyStop, hasLastCopy } from '../rules/orderly-stops.js'
 import { findStopCommand } from '../rules/stop-command.js'
 import { hasVanished } from '../rules/vanished-volumes.js'
 import { describeMountRemoval } from '../rules/mount-removal.js'
@@ -111,6 +112,7 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
     targetName,
     momentMs: nowMs - lostMs,
     lostMs,
+    ...(!isReady && hasLastCopy(tx, standby) && { isLossless: true }),
     ...(isGone && { hasVanished: true }),
     ...(isBroken && { hasFailedDisk: true }),
     // A node's record changes when it is found down, and perhaps later.
@@ -157,12 +159,13 @@ export async function confirmStandbyPromotion(
 /** Throws `conflict` if the loss is not the one that the label for automatic promotions has agreed to. */
 export function checkAutomaticPromotion(tx: ReadTx, standbyId: string, nowMs: number): void {
   const { volumes, sourceName, downForMs } = planPromotion(tx, standbyId, nowMs)
-  const overdueAtMs = copyOverdueAtMs(must(tx.get('volumeStandby', standbyId), 'it was planned'))
-  if (nowMs - downForMs > overdueAtMs + automaticOverdueMaxMs)
+  const standby = must(tx.get('volumeStandby', standbyId), 'it was planned')
+  checkOrderlyStop(tx, standby)
+  if (!hasLastCopy(tx, standby) && nowMs - downForMs > copyOverdueAtMs(standby) + automaticOverdueMaxMs)
     throw conflict(
       `the standby copy of ${volumes.join(', ')} had been overdue for more than an hour when ${sourceName} went down. Bring that node back, or accept the loss of the later writes with "skep volume promote ${volumes[0]}"`,
     )
-  if (tx.get('volumeStandby', standbyId)?.last?.isBeforeRestore)
+  if (standby.last?.isBeforeRestore)
     throw conflict(
       `the standby copy of ${volumes.join(', ')} has the data that a restore has replaced. Bring ${sourceName} back, or use a backup with ${commandToRestoreElsewhere(volumes[0] ?? '')}`,
     )
@@ -192,7 +195,13 @@ export function switchToStandby(
     copiedBytes: 0,
     uncleanNodeIds: [],
     triedNodeIds: [],
-    takeover: { standbyId, momentMs, isSetAside: false, keptAside: [] },
+    takeover: {
+      standbyId,
+      momentMs,
+      ...(planned.isLossless && { isLossless: true }),
+      isSetAside: false,
+      keptAside: [],
+    },
   })
   return move.id
 }

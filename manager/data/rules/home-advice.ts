@@ -46,6 +46,7 @@ export function homeProblem(
   if (!node || node.status.state === NodeState.down) return waitForLostHome(tx, task, home, node)
   if (node.status.state !== NodeState.ready)
     return describeWait(home, 'is not connected', [`Wait until skepd runs on ${name}`], [])
+  if (node.description?.hostStop) return describeWait(home, 'shuts down', [`Wait until ${name} is back`], [])
   const ofFailedDisk = hasFailedDisk(node) ? [...listWaysWithCopies(tx, task, home), describeGivingUp(task, home)] : []
   if (hasFailedDisk(node) && node.spec.availability !== Availability.drain) {
     const remedy = `Run "skep node update --availability drain ${name}"`

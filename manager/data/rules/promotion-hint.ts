@@ -5,6 +5,7 @@ import { volumeLocationId } from '#model/data/volume-location.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
 import { hasFailedDisk, NodeState, nodeName } from '#model/node.js'
 import { findLostBackups } from './lost-backups.js'
+import { explainWaitForHost, hasLastCopy } from './orderly-stops.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** Continues the remedy for a volume that its node has lost, or that is lost with its node. Empty if the store knows no copy. */
@@ -55,6 +56,10 @@ function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): Su
   // A node's record changes when it is found down, and perhaps later.
   const seconds = node?.status.state === NodeState.down ? Math.ceil((node.meta.updatedAtMs - copy.momentMs) / 1000) : 0
   const loss = node && seconds > 0 ? ` (${durationAtMost(seconds)}, or more if ${nodeName(node)} is only cut off)` : ''
-  const text = `"skep volume promote ${volume}" to fail over to the standby copy on ${copy.nodeName}, which loses the writes after ${new Date(copy.momentMs).toISOString()}${loss}`
+  const way = `"skep volume promote ${volume}" to fail over to the standby copy on ${copy.nodeName}`
+  if (hasLastCopy(tx, standby)) return { text: `${way}, which loses no writes`, momentMs: Infinity }
+  const wait = node?.status.state === NodeState.down ? explainWaitForHost(tx, standby) : undefined
+  const unasked = wait === undefined ? '' : `. skep does not do that by itself, because ${wait}`
+  const text = `${way}, which loses the writes after ${new Date(copy.momentMs).toISOString()}${loss}${unasked}`
   return { text, momentMs: copy.momentMs }
 }

@@ -10,11 +10,11 @@ const notReady: Refusal = (nodes) => `${nodeCount(nodes)} not available for new 
 export const readyFilter: Filter = {
   prepare:
     (task) =>
-    ({ node: { spec, status } }) => {
+    ({ node: { spec, status, description } }) => {
       if (status.state === NodeState.down) return down
       if (task.spec.attachment) return status.state === NodeState.ready ? undefined : notReady
       if (spec.availability === Availability.drain) return drained
       if (spec.availability === Availability.pause) return paused
-      return status.state === NodeState.ready ? undefined : notReady
+      return status.state === NodeState.ready && !description?.hostStop ? undefined : notReady
     },
 }

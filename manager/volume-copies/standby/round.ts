@@ -13,6 +13,7 @@ import { changeStandby, clearOverrun } from './records.js'
 import type { WriteTx } from '../../store/store.js'
 import type { StepDeps } from '../../data/moves/steps.js'
 import { listCopyStamps } from '../../data/rules/copy-stamps.js'
+import { lastCopyIdOf } from '../../data/rules/orderly-stops.js'
 
 export interface RoundDeps extends StepDeps {
   ids: IdSource
@@ -67,6 +68,7 @@ export class StandbyRound {
     const { id, primaryId, targetId, targetName, volumes } = this.record
     const roundId = ids.objectId()
     const prepared = await this.prepare(roundId)
+    const hostStopId = lastCopyIdOf(this.deps.store.view().get('node', primaryId))
     let captured: StandbyReport
     let received: StandbyReport
     let momentMs = clock.nowMs()
@@ -94,6 +96,7 @@ export class StandbyRound {
       volumes,
       momentMs,
       ...stampField(captured.stamp),
+      ...(hostStopId !== undefined && { hostStopId }),
       ...this.addFreeze(momentMs, captured.pauseMs),
       ...(mismatch && { mismatch }),
     }

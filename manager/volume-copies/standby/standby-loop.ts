@@ -17,6 +17,7 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 import { groupsOn, groupWith } from '../../data/moves/groups.js'
 import { sendImages } from '../../data/moves/images.js'
 import { isPausing } from '../../data/rules/moving-volumes.js'
+import { isLastCopyDue } from '../../data/rules/orderly-stops.js'
 
 export interface StandbyLoopDeps extends LoopDeps, RoundDeps {}
 
@@ -171,7 +172,10 @@ class StandbyLoop implements LoopHandler {
     }
     const due = view
       .list('volumeStandby')
-      .map((record) => ({ record, atMs: this.dueAtMs(record) }))
+      .map((record) => ({
+        record,
+        atMs: isLastCopyDue(view, record) ? this.lastCopyDueAtMs(record) : this.dueAtMs(record),
+      }))
       .filter(({ record, atMs }) => atMs <= this.deps.clock.monotonicMs() && mayWork(view, record))
       .sort((a, b) => a.atMs - b.atMs)
     for (const { record } of due) {
@@ -200,6 +204,13 @@ class StandbyLoop implements LoopHandler {
       return endedMs + Math.min(retryMs * 2 ** (failures - 1), Math.max(everyMs, retryMs))
     // Rounds that take longer than planned must not keep the tasks paused most of the time.
     return Math.max(startedMs + everyMs, endedMs + everyMs / 2)
+  }
+
+  /** A host that shuts down waits for it. */
+  private lastCopyDueAtMs({ id }: VolumeStandby): number {
+    if (this.rounds.has(id)) return Infinity
+    const progress = this.progress.get(id)
+    return progress?.failures ? progress.endedMs + retryMs : 0
   }
 
   private startRound(record: VolumeStandby, slots: string[]): void {

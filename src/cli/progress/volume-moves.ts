@@ -170,6 +170,7 @@ function outcomeOfDone(move: VolumeMoveDetails, waitedMs: number): MoveOutcome |
 
 function describeMoved({ Volumes, SourceName, TargetName, Directory, Takeover, Cause }: VolumeMoveJson): string {
   if (Cause === 'restore') return `The tasks of ${Volumes.join(', ')} have left ${SourceName} for ${TargetName}`
+  if (Takeover?.IsLossless) return `Promoted ${Volumes.join(', ')} on ${TargetName}, with no writes lost`
   if (Takeover)
     return `Promoted ${Volumes.join(', ')} on ${TargetName}, as of ${Takeover.AsOf}, with up to ${durationAtMost(Takeover.LostSeconds)} of writes lost`
   if (Directory === undefined) return `Moved ${Volumes.join(', ')} from ${SourceName} to ${TargetName}`

@@ -38,7 +38,13 @@ export interface VolumeMoveJson {
   /** Only in the answer that starts a move: the data of its services that does not move. */
   Warnings?: string[]
   /** Of a promotion or a restore. The target's data is as of `AsOf`. */
-  Takeover?: { AsOf: string; LostSeconds: number; KeptAside: { Name: string; ChangedLater: boolean }[] }
+  Takeover?: {
+    AsOf: string
+    LostSeconds: number
+    /** Set if the source has handed its last writes over before it shut down. */
+    IsLossless?: boolean
+    KeptAside: { Name: string; ChangedLater: boolean }[]
+  }
   /** Of a failover that is `done`: whether each stack that uses the volumes works again. */
   Verdicts?: FailoverVerdictJson[]
 }
@@ -52,6 +58,8 @@ export interface PromotionPlanJson
   LostSeconds: number
   /** From then until the source was found down. */
   LostSecondsIfOff: number
+  /** Set if the source has handed its last writes over before it shut down. */
+  IsLossless?: boolean
   /** Set if the source is not down, but has lost the volume. */
   HasVanished?: boolean
   /** Set if the source is not down, but its disk refuses writes. */
@@ -128,6 +136,7 @@ export function encodeVolumeMove(move: VolumeMove): VolumeMoveJson {
       Takeover: {
         AsOf: new Date(move.takeover.momentMs).toISOString(),
         LostSeconds: lostSecondsOf(move),
+        ...(move.takeover.isLossless && { IsLossless: true }),
         KeptAside: move.takeover.keptAside.map(({ name, hasChanged }) => ({ Name: name, ChangedLater: hasChanged })),
       },
     }),
@@ -144,8 +153,9 @@ export function encodePromotionPlan(plan: PlannedPromotion): PromotionPlanJson {
     TargetID: plan.targetId,
     TargetName: plan.targetName,
     AsOf: new Date(plan.momentMs).toISOString(),
-    LostSeconds: Math.ceil(plan.lostMs / 1000),
-    LostSecondsIfOff: Math.ceil((plan.lostMs - plan.downForMs) / 1000),
+    LostSeconds: plan.isLossless ? 0 : Math.ceil(plan.lostMs / 1000),
+    LostSecondsIfOff: plan.isLossless ? 0 : Math.ceil((plan.lostMs - plan.downForMs) / 1000),
+    ...(plan.isLossless && { IsLossless: true }),
     ...(plan.hasVanished && { HasVanished: true }),
     ...(plan.hasFailedDisk && { HasFailedDisk: true }),
   }
@@ -180,9 +190,10 @@ export const isImpossibleMove = (move: PlannedMoveJson): boolean => move.Problem
 const staysByChoice = ({ KeepsMembersApart, Problem }: PlannedMoveJson): boolean =>
   KeepsMembersApart ?? isOldMembersApart(Problem)
 
-/** Whether the move is under way, has failed, or has left data on its source that is not set aside yet. */
+/** Whether the move is under way, has failed, or may have left writes on its source that are not set aside yet. */
 export function isUnfinishedMove(move: VolumeMoveJson): boolean {
-  return !moveHasEnded(move) || move.Phase === 'failed' || (move.Takeover !== undefined && !move.CleanedUp)
+  if (!moveHasEnded(move) || move.Phase === 'failed') return true
+  return move.Takeover !== undefined && !move.CleanedUp && (!move.Takeover.IsLossless || move.Error !== '')
 }
 
 /** Leaves out each move after which one of its volumes was moved from the same node again. `moves` has the oldest first. */
@@ -210,12 +221,13 @@ export const describeMove = (move: VolumeMoveJson): string => describeMoveInPart
 /** The state of the move, and then its cause or progress if it has one. */
 export function describeMoveInParts(move: VolumeMoveJson): string[] {
   if (move.Phase === 'done' && move.Takeover) {
-    const { AsOf, LostSeconds } = move.Takeover
+    const { AsOf, LostSeconds, IsLossless } = move.Takeover
+    const loss = IsLossless ? 'no writes' : `up to ${durationAtMost(LostSeconds)} of writes, those after ${AsOf}`
     // A host that has joined again may have gone on with its own volume, and then has lost nothing.
     const text =
       move.SourceName === move.TargetName
         ? `the new node ${move.TargetName} has taken over ${move.Volumes.join(', ')} from a former node with that name, with the data of ${AsOf}. If the former node wrote to it later, those writes are missing`
-        : `${moveName(move)} has lost up to ${durationAtMost(LostSeconds)} of writes, those after ${AsOf}. ${move.SourceName} has not yet turned its data into an old copy`
+        : `${moveName(move)} has lost ${loss}. ${move.SourceName} has not yet turned its data into an old copy`
     return move.Error === '' ? [text] : [text, move.Error]
   }
   if (move.Phase === 'failed') return [`${moveName(move)} has failed, and ${describeUnmovedData(move)}`, move.Error]

@@ -65,6 +65,8 @@ export interface Takeover {
   standbyId: string
   /** The copy has all writes from before this time. */
   momentMs: number
+  /** Set if the copy was made after the source's containers had stopped with their host, so that it has all writes. */
+  isLossless?: boolean
   isSetAside: boolean
   /** What the source has made of its volumes. */
   keptAside: KeptVolume[]
@@ -79,7 +81,7 @@ export interface PromotionRequest {
 
 export interface PlannedPromotion
   extends Pick<VolumeMove, 'volumes' | 'services' | 'sourceId' | 'sourceName' | 'targetName'>,
-    Pick<Takeover, 'standbyId' | 'momentMs'> {
+    Pick<Takeover, 'standbyId' | 'momentMs' | 'isLossless'> {
   targetId: NodeId
   /** From the moment until now, because a source that is only cut off may still be writing. */
   lostMs: number
@@ -149,7 +151,7 @@ export function awaitsSource({ phase, takeover }: VolumeMove): boolean {
 /** The time from the moment of a takeover's copy until the takeover, or its end if it had tasks to stop. Rounded up. */
 export function lostSecondsOf({ meta, takeover, pausedAtMs, endedAtMs }: VolumeMove): number {
   const untilMs = (pausedAtMs === undefined ? undefined : endedAtMs) ?? meta.createdAtMs
-  return takeover ? Math.max(0, Math.ceil((untilMs - takeover.momentMs) / 1000)) : 0
+  return takeover && !takeover.isLossless ? Math.max(0, Math.ceil((untilMs - takeover.momentMs) / 1000)) : 0
 }
 
 /** Sorts the oldest first. A drain may make its next attempt in the same millisecond. */

@@ -53,6 +53,8 @@ export interface StandbyCopy {
   momentMs: number
   /** See `CopyStamp`. */
   stamp?: string
+  /** The id of the primary's `HostStop`, if the copy began after its containers had stopped. */
+  hostStopId?: string
   /** Set if a volume has been restored since, so that a promotion would undo the restore. */
   isBeforeRestore?: boolean
   /** Set if the primary has worked on for so long after this copy that `x-failover` does not promote it unasked. */

@@ -391,6 +391,9 @@ export namespace skep {
             /** Node outages. */
             outages?: (skep.v1.NodeOutages.$Properties|null);
 
+            /** Node orderlyStop. */
+            orderlyStop?: (string|null);
+
             /** Node paths. */
             paths?: (skep.v1.NodePaths.$Properties|null);
 
@@ -458,6 +461,9 @@ export namespace skep {
 
                 /** Node outages */
                 outages?: (skep.v1.NodeOutages.$Properties|null);
+
+                /** Node orderlyStop */
+                orderlyStop?: (string|null);
 
                 /** Node paths */
                 paths?: (skep.v1.NodePaths.$Properties|null);
@@ -11585,6 +11591,9 @@ export namespace skep {
             /** Takeover keptAside. */
             keptAside: skep.v1.KeptVolume.$Properties[];
 
+            /** Takeover isLossless. */
+            isLossless?: (boolean|null);
+
             /**
              * Creates a new Takeover instance using the specified properties.
              * @param [properties] Properties to set
@@ -11628,6 +11637,9 @@ export namespace skep {
 
                 /** Takeover keptAside */
                 keptAside?: (skep.v1.KeptVolume.$Properties[]|null);
+
+                /** Takeover isLossless */
+                isLossless?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11986,6 +11998,9 @@ export namespace skep {
             /** StandbyCopy isBeforeRestore. */
             isBeforeRestore?: (boolean|null);
 
+            /** StandbyCopy hostStopId. */
+            hostStopId?: (string|null);
+
             /** StandbyCopy isFarBehind. */
             isFarBehind?: (boolean|null);
 
@@ -12044,6 +12059,9 @@ export namespace skep {
 
                 /** StandbyCopy isBeforeRestore */
                 isBeforeRestore?: (boolean|null);
+
+                /** StandbyCopy hostStopId */
+                hostStopId?: (string|null);
 
                 /** StandbyCopy isFarBehind */
                 isFarBehind?: (boolean|null);
@@ -19153,6 +19171,9 @@ export namespace skep {
             /** NodeDescription shutDownBootId. */
             shutDownBootId?: (string|null);
 
+            /** NodeDescription hostStop. */
+            hostStop?: (skep.v1.HostStop.$Properties|null);
+
             /** NodeDescription peerPort. */
             peerPort?: (number|null);
 
@@ -19269,6 +19290,9 @@ export namespace skep {
                 /** NodeDescription shutDownBootId */
                 shutDownBootId?: (string|null);
 
+                /** NodeDescription hostStop */
+                hostStop?: (skep.v1.HostStop.$Properties|null);
+
                 /** NodeDescription peerPort */
                 peerPort?: (number|null);
 
@@ -19379,6 +19403,77 @@ export namespace skep {
 
             /** Shape of a ProxyFault. */
             type $Shape = skep.v1.ProxyFault.$Properties;
+        }
+
+        /**
+         * Properties of a HostStop.
+         * @deprecated Use skep.v1.HostStop.$Properties instead.
+         */
+        interface IHostStop extends skep.v1.HostStop.$Properties {
+        }
+
+        /** Represents a HostStop. */
+        class HostStop {
+
+            /**
+             * Constructs a new HostStop.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.HostStop.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HostStop id. */
+            id: string;
+
+            /** HostStop hasStoppedContainers. */
+            hasStoppedContainers: boolean;
+
+            /**
+             * Creates a new HostStop instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns HostStop instance
+             */
+            static create(properties: skep.v1.HostStop.$Shape): skep.v1.HostStop & skep.v1.HostStop.$Shape;
+            static create(properties?: skep.v1.HostStop.$Properties): skep.v1.HostStop;
+
+            /**
+             * Encodes the specified HostStop message. Does not implicitly {@link skep.v1.HostStop.verify|verify} messages.
+             * @param message HostStop message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.HostStop.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HostStop message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.HostStop & skep.v1.HostStop.$Shape} HostStop
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HostStop & skep.v1.HostStop.$Shape;
+        }
+
+        namespace HostStop {
+
+            /** Properties of a HostStop. */
+            interface $Properties {
+
+                /** HostStop id */
+                id?: (string|null);
+
+                /** HostStop hasStoppedContainers */
+                hasStoppedContainers?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HostStop. */
+            type $Shape = skep.v1.HostStop.$Properties;
         }
 
         /**
@@ -29682,6 +29777,9 @@ export namespace skep {
             /** PlannedPromotion hasFailedDisk. */
             hasFailedDisk?: (boolean|null);
 
+            /** PlannedPromotion isLossless. */
+            isLossless?: (boolean|null);
+
             /**
              * Creates a new PlannedPromotion instance using the specified properties.
              * @param [properties] Properties to set
@@ -29749,6 +29847,9 @@ export namespace skep {
 
                 /** PlannedPromotion hasFailedDisk */
                 hasFailedDisk?: (boolean|null);
+
+                /** PlannedPromotion isLossless */
+                isLossless?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -36277,6 +36378,83 @@ export namespace skep {
 
             /** Shape of an UpdateDescriptionRequest. */
             type $Shape = skep.v1.UpdateDescriptionRequest.$Properties;
+        }
+
+        /**
+         * Properties of a Handover.
+         * @deprecated Use skep.v1.Handover.$Properties instead.
+         */
+        interface IHandover extends skep.v1.Handover.$Properties {
+        }
+
+        /** Represents a Handover. */
+        class Handover {
+
+            /**
+             * Constructs a new Handover.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Handover.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Handover hostStopId. */
+            hostStopId: string;
+
+            /** Handover volumes. */
+            volumes: string[];
+
+            /** Handover isNeeded. */
+            isNeeded: boolean;
+
+            /**
+             * Creates a new Handover instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Handover instance
+             */
+            static create(properties: skep.v1.Handover.$Shape): skep.v1.Handover & skep.v1.Handover.$Shape;
+            static create(properties?: skep.v1.Handover.$Properties): skep.v1.Handover;
+
+            /**
+             * Encodes the specified Handover message. Does not implicitly {@link skep.v1.Handover.verify|verify} messages.
+             * @param message Handover message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Handover.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Handover message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Handover & skep.v1.Handover.$Shape} Handover
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Handover & skep.v1.Handover.$Shape;
+        }
+
+        namespace Handover {
+
+            /** Properties of a Handover. */
+            interface $Properties {
+
+                /** Handover hostStopId */
+                hostStopId?: (string|null);
+
+                /** Handover volumes */
+                volumes?: (string[]|null);
+
+                /** Handover isNeeded */
+                isNeeded?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Handover. */
+            type $Shape = skep.v1.Handover.$Properties;
         }
 
         /**

@@ -536,6 +536,7 @@ export const skep = $root.skep = (() => {
             Node.prototype.specChangedAfter = null;
             Node.prototype.httpAddress = null;
             Node.prototype.outages = null;
+            Node.prototype.orderlyStop = null;
             Node.prototype.paths = null;
 
             let $oneOfFields;
@@ -549,6 +550,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Node.prototype, "_httpAddress", {
                 get: $util.oneOfGetter($oneOfFields = ["httpAddress"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Node.prototype, "_orderlyStop", {
+                get: $util.oneOfGetter($oneOfFields = ["orderlyStop"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -587,6 +594,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.NodeOutages.encode(message.outages, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.paths != null)
                     $root.skep.v1.NodePaths.encode(message.paths, writer.uint32(130).fork(), _depth + 1).ldelim();
+                if (message.orderlyStop != null)
+                    writer.uint32(338).string(message.orderlyStop);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -692,6 +701,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.outages = $root.skep.v1.NodeOutages.decode(reader, reader.size(), $undefined, _depth + 1, message.outages);
+                            continue;
+                        }
+                    case 42: {
+                            if (wireType !== 2)
+                                break;
+                            message.orderlyStop = reader.stringVerify();
+                            message._orderlyStop = "orderlyStop";
                             continue;
                         }
                     case 16: {
@@ -17778,6 +17794,15 @@ export const skep = $root.skep = (() => {
             Takeover.prototype.momentMs = 0;
             Takeover.prototype.isSetAside = false;
             Takeover.prototype.keptAside = $util.emptyArray;
+            Takeover.prototype.isLossless = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Takeover.prototype, "_isLossless", {
+                get: $util.oneOfGetter($oneOfFields = ["isLossless"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             Takeover.create = function(properties) {
                 return new Takeover(properties);
@@ -17799,6 +17824,8 @@ export const skep = $root.skep = (() => {
                 if (message.keptAside != null && message.keptAside.length)
                     for (let i = 0; i < message.keptAside.length; ++i)
                         $root.skep.v1.KeptVolume.encode(message.keptAside[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.isLossless != null)
+                    writer.uint32(40).bool(message.isLossless);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17865,6 +17892,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.keptAside && message.keptAside.length))
                                 message.keptAside = [];
                             message.keptAside.push($root.skep.v1.KeptVolume.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.isLossless = reader.bool();
+                            message._isLossless = "isLossless";
                             continue;
                         }
                     }
@@ -18407,6 +18441,7 @@ export const skep = $root.skep = (() => {
             StandbyCopy.prototype.volumes = $util.emptyArray;
             StandbyCopy.prototype.momentMs = 0;
             StandbyCopy.prototype.isBeforeRestore = null;
+            StandbyCopy.prototype.hostStopId = null;
             StandbyCopy.prototype.isFarBehind = null;
             StandbyCopy.prototype.freezes = null;
             StandbyCopy.prototype.mismatch = null;
@@ -18417,6 +18452,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(StandbyCopy.prototype, "_isBeforeRestore", {
                 get: $util.oneOfGetter($oneOfFields = ["isBeforeRestore"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StandbyCopy.prototype, "_hostStopId", {
+                get: $util.oneOfGetter($oneOfFields = ["hostStopId"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -18468,6 +18509,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(106).string(message.stamp);
                 if (message.isFarBehind != null)
                     writer.uint32(160).bool(message.isFarBehind);
+                if (message.hostStopId != null)
+                    writer.uint32(338).string(message.hostStopId);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18541,6 +18584,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.isBeforeRestore = reader.bool();
                             message._isBeforeRestore = "isBeforeRestore";
+                            continue;
+                        }
+                    case 42: {
+                            if (wireType !== 2)
+                                break;
+                            message.hostStopId = reader.stringVerify();
+                            message._hostStopId = "hostStopId";
                             continue;
                         }
                     case 20: {
@@ -29503,6 +29553,7 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.spaceProblem = null;
             NodeDescription.prototype.diskProblem = null;
             NodeDescription.prototype.shutDownBootId = null;
+            NodeDescription.prototype.hostStop = null;
             NodeDescription.prototype.peerPort = null;
             NodeDescription.prototype.copied = null;
             NodeDescription.prototype.bootId = null;
@@ -29650,6 +29701,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(722).string(message.keyDigest);
                 if (message.copySettings != null)
                     $root.skep.v1.CopySettingsList.encode(message.copySettings, writer.uint32(730).fork(), _depth + 1).ldelim();
+                if (message.hostStop != null)
+                    $root.skep.v1.HostStop.encode(message.hostStop, writer.uint32(1138).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -29840,6 +29893,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.shutDownBootId = reader.stringVerify();
                             message._shutDownBootId = "shutDownBootId";
+                            continue;
+                        }
+                    case 142: {
+                            if (wireType !== 2)
+                                break;
+                            message.hostStop = $root.skep.v1.HostStop.decode(reader, reader.size(), $undefined, _depth + 1, message.hostStop);
                             continue;
                         }
                     case 45: {
@@ -30034,6 +30093,104 @@ export const skep = $root.skep = (() => {
             };
 
             return ProxyFault;
+        })();
+
+        v1.HostStop = (function() {
+
+            const HostStop = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            HostStop.prototype.id = "";
+            HostStop.prototype.hasStoppedContainers = false;
+
+            HostStop.create = function(properties) {
+                return new HostStop(properties);
+            };
+
+            HostStop.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.hasStoppedContainers != null && message.hasStoppedContainers !== false)
+                    writer.uint32(16).bool(message.hasStoppedContainers);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            HostStop.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.HostStop();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasStoppedContainers = value;
+                            else
+                                delete message.hasStoppedContainers;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return HostStop;
         })();
 
         v1.DiskFault = (function() {
@@ -46061,6 +46218,7 @@ export const skep = $root.skep = (() => {
             PlannedPromotion.prototype.downForMs = 0;
             PlannedPromotion.prototype.hasVanished = null;
             PlannedPromotion.prototype.hasFailedDisk = null;
+            PlannedPromotion.prototype.isLossless = null;
 
             let $oneOfFields;
 
@@ -46073,6 +46231,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(PlannedPromotion.prototype, "_hasFailedDisk", {
                 get: $util.oneOfGetter($oneOfFields = ["hasFailedDisk"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PlannedPromotion.prototype, "_isLossless", {
+                get: $util.oneOfGetter($oneOfFields = ["isLossless"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -46113,6 +46277,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(88).bool(message.hasVanished);
                 if (message.hasFailedDisk != null)
                     writer.uint32(96).bool(message.hasFailedDisk);
+                if (message.isLossless != null)
+                    writer.uint32(336).bool(message.isLossless);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -46246,6 +46412,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.hasFailedDisk = reader.bool();
                             message._hasFailedDisk = "hasFailedDisk";
+                            continue;
+                        }
+                    case 42: {
+                            if (wireType !== 0)
+                                break;
+                            message.isLossless = reader.bool();
+                            message._isLossless = "isLossless";
                             continue;
                         }
                     }
@@ -56195,6 +56368,117 @@ export const skep = $root.skep = (() => {
             };
 
             return UpdateDescriptionRequest;
+        })();
+
+        v1.Handover = (function() {
+
+            const Handover = function (properties) {
+                this.volumes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Handover.prototype.hostStopId = "";
+            Handover.prototype.volumes = $util.emptyArray;
+            Handover.prototype.isNeeded = false;
+
+            Handover.create = function(properties) {
+                return new Handover(properties);
+            };
+
+            Handover.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.hostStopId != null && message.hostStopId !== "")
+                    writer.uint32(10).string(message.hostStopId);
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        writer.uint32(18).string(message.volumes[i]);
+                if (message.isNeeded != null && message.isNeeded !== false)
+                    writer.uint32(24).bool(message.isNeeded);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Handover.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Handover();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.hostStopId = value;
+                            else
+                                delete message.hostStopId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isNeeded = value;
+                            else
+                                delete message.isNeeded;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Handover;
         })();
 
         v1.HeartbeatRequest = (function() {

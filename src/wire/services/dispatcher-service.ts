@@ -1,5 +1,6 @@
 import type { KnownVolume, MissingVolume } from '#model/data/volume-location.js'
 import type { MemberStop, StoppedMembers } from '#model/data/volume-restore.js'
+import type { Handover } from '#model/hosts/orderly-stop.js'
 import type { Network } from '#model/network.js'
 import type { HttpRow, NetworkEndpoint, NetworkPeer, NetworkService } from '#model/networks/network-table.js'
 import type { Node, NodeDescription } from '#model/node.js'
@@ -268,6 +269,7 @@ export const dispatcherService = service('Dispatcher', {
     nodes,
     { readOnly: true },
   ),
+  describeHandover: unary(emptyCodec, codec<Handover>(skep.v1.Handover), nodes, { readOnly: true }),
   // A repeated call may replace a task that only waits for the restore.
   stopMembers: unary(codec<MemberStop>(skep.v1.MemberStop), codec<StoppedMembers>(skep.v1.StoppedMembers), nodes, {
     readOnly: true,

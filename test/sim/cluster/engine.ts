@@ -55,6 +55,7 @@ export class SimEngine {
   readonly containers = new Map<string, SimContainer>()
   private readonly images = new Set<string>()
   private count = 0
+  private isHostStopping = false
   /** The events of the newest daemon, which watches the containers of earlier ones too. */
   private daemon: { process: Process; events: WatchQueue<EventMessage> } | undefined
 
@@ -67,7 +68,15 @@ export class SimEngine {
 
   /** The host lost power. */
   powerOff(): void {
+    this.isHostStopping = false
     for (const container of this.containers.values()) if (container.state.Running) this.exit(container, exitCodeUnknown)
+  }
+
+  /** The host shuts down: all containers stop, and none starts. */
+  async stopWithHost(process: Process): Promise<void> {
+    this.isHostStopping = true
+    const running = [...this.containers.values()].filter(({ state }) => state.Running)
+    await Promise.all(running.map((container) => this.stop(container, 10_000, process)))
   }
 
   /** The programs of all containers fail. */
@@ -173,7 +182,7 @@ export class SimEngine {
 
   private start(container: SimContainer): void {
     if (container.state.Running) throw new StatusError('notModified', 'it is running already')
-    if (container.retired) throw conflict(`container ${container.name} cannot be started`)
+    if (container.retired || this.isHostStopping) throw conflict(`container ${container.name} cannot be started`)
     if (container.body.HostConfig?.Mounts?.some(({ Source = '' }) => this.isLocked(Source)))
       throw conflict('a volume of the container is being moved')
     if (this.chance(this.luck.startFails)) {

@@ -1,6 +1,7 @@
 import { Dependencies } from '#agent/dependencies.js'
 import { ContainerExecutor } from '#agent/executor/container-executor.js'
 import { TemporaryError } from '#agent/executor/controller.js'
+import { HostHandover } from '#agent/host-handover.js'
 import { ManagerContact } from '#agent/manager-contact.js'
 import { ManagerList } from '#agent/managers.js'
 import { answerProbeHost } from '#agent/network/probe/host-probe.js'
@@ -138,6 +139,8 @@ export class SimHost {
   private troubledUntilMs = -Infinity
   private hasPower = true
   private hasFailedDisk = false
+  private handover = new HostHandover()
+  private shutdowns = 0
   private worker: Worker | undefined
   private session: Session | undefined
   private managerRole: ManagerRole | undefined
@@ -204,6 +207,7 @@ export class SimHost {
     const process: Process = { host: this.name, caller, dead: false, frozenUntilMs: 0, waiting: [] }
     this.process = process
     this.hasPower = true
+    this.handover = new HostHandover()
     this.noteTrouble()
     this.ending = new AbortController()
     this.world.log(`${this.name}: the daemon starts`)
@@ -241,6 +245,7 @@ export class SimHost {
       plugins: [],
       containerFieldMax: newestContainerField,
       peerPort: 2377,
+      ...(this.shutdowns > 0 && { shutDownBootId: `boot ${this.shutdowns}` }),
     }
     const received = new ReceivedFiles()
     const session = new Session({
@@ -259,7 +264,11 @@ export class SimHost {
       reporter,
       contact,
       listSurvivors: (): TaskStatusUpdate[] => worker.listSurvivors((id) => this.engine.isUp(id)),
-      describe: () => (this.hasFailedDisk ? { ...description, ...failedDisk } : description),
+      describe: () => ({
+        ...description,
+        ...(this.hasFailedDisk && failedDisk),
+        ...(this.handover.hostStop && { hostStop: this.handover.hostStop }),
+      }),
       advertiseAddress: this.name,
       onQuestion: (kind, body) => this.answer(process, kind, body),
       onManagers: (known) => (this.managers = known),
@@ -503,18 +512,46 @@ export class SimHost {
 
   /** The daemon restarts in an orderly way. Containers run on. */
   shutDown(): void {
-    const { process, worker, managerRole } = this
+    const { process } = this
     if (!process) return
     this.world.log(`${this.name}: the daemon stops`)
-    this.ending.abort(new Error('the daemon stops'))
     const ended = (): void => {
       if (process.dead) return
       this.drop(process, false)
       this.startSoon()
     }
-    void Promise.allSettled([worker?.close(), managerRole?.[Symbol.asyncDispose]()]).then(ended)
+    void this.endSwarmParts().then(ended)
     // systemd does not wait for ever.
     this.world.clock.setTimer(20_000, ended)
+  }
+
+  /** The host shuts down in order, and stays off. Resolves when it is off. */
+  async powerOffInOrder(): Promise<void> {
+    const { process, session, engine, log } = this
+    if (!process || !session) return this.kill(true)
+    this.world.log(`${this.name}: the host shuts down`)
+    const stopContainers = (): Promise<boolean> => engine.stopWithHost(process).then(() => true)
+    const clock = processClock(this.world.clock, process, () => this.skewMs)
+    const hasCopies = this.volumes.volumes.size > 0
+    await this.handover.run({ session, id: `stop ${++this.shutdowns}`, hasCopies, stopContainers, clock, log })
+    await this.endSwarmParts()
+    await stopContainers()
+    this.kill(true)
+  }
+
+  /** The daemon says goodbye, and stays away. Containers run on. */
+  async stopDaemon(): Promise<void> {
+    const { process, session } = this
+    if (!process) return
+    this.world.log(`${this.name}: the daemon stops for good`)
+    await session?.announceShutdown()
+    await this.endSwarmParts()
+    this.drop(process, false)
+  }
+
+  private async endSwarmParts(): Promise<void> {
+    this.ending.abort(new Error('the daemon stops'))
+    await Promise.allSettled([this.worker?.close(), this.managerRole?.[Symbol.asyncDispose]()])
   }
 
   /** The host leaves the swarm: all of its tasks end. Resolves when it has. */

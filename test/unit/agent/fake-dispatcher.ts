@@ -115,6 +115,7 @@ export class FakeDispatcher {
       stopMembers: async () => ({ taskIds: [] }),
       reportMissingVolume: async () => ({ copies: '' }),
       wakeService: async () => ({}),
+      describeHandover: async () => ({ hostStopId: '', volumes: [], isNeeded: false }),
       listNeeds: async () => ({ volumes: [], images: [] }),
       reportDataPath: async () => ({}),
       answerQuestion: async ({ id, errorKind, body }) => {

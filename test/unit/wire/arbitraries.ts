@@ -32,6 +32,7 @@ import {
 import { anyOf } from '#test/support/api/arbitrary-fields.js'
 import { failureKinds, type Failure } from '#model/monitoring/failure.js'
 import type { PathFinding, PathGap } from '#model/data/path-gap.js'
+import type { HostStop } from '#model/hosts/orderly-stop.js'
 import type { CopySettings } from '#model/data/copy-settings.js'
 
 // Any objects of the model, typed by the model itself, so that a field which is missing in proto/ fails the round trip.
@@ -514,6 +515,7 @@ export const anyNode = record<Node>(
         spaceProblem: text,
         diskProblem: text,
         shutDownBootId: text,
+        hostStop: record<HostStop>({ id: text, hasStoppedContainers: flag }),
         proxyProblem: text,
         proxyFault: record<nodeSchema.ProxyFault>({ cause: text, remedy: text, takenPort: small }, 'takenPort'),
         diskFault: record<nodeSchema.DiskFault>({ kind: fc.constantFrom('disk-failed', 'disk-hangs'), detail: text }),
@@ -556,6 +558,7 @@ export const anyNode = record<Node>(
       'diskFault',
       'proxyFault',
       'shutDownBootId',
+      'hostStop',
       'peerPort',
       'keyDigest',
       'encryption',
@@ -579,6 +582,7 @@ export const anyNode = record<Node>(
     }),
     observedRole: oneOf(NodeRole),
     outages: record<NonNullable<Node['outages']>>({ timesMs: list(small) }),
+    orderlyStop: fc.constantFrom('daemon', 'unheard'),
     certificate: record<Node['certificate']>(
       {
         state: oneOf(CertificateState),
@@ -598,6 +602,7 @@ export const anyNode = record<Node>(
   'managerStatus',
   'httpAddress',
   'outages',
+  'orderlyStop',
   'paths',
   'specChangedAfter',
 )

@@ -1,3 +1,4 @@
+import { unavailable } from '#base/errors.js'
 import { RuntimeError, toStatusError } from '../../runtime/runtime-error.js'
 import type { Container } from '../container.js'
 import { ContainerStatus } from '../container-state.js'
@@ -18,6 +19,8 @@ import { findVolumeHold } from './volume-writers.js'
  */
 export async function launch(context: EngineContext, container: AdmittedContainer): Promise<void> {
   for (let hold; (hold = findVolumeHold(context, container)); ) await hold
+  // Its volumes may have had their last copy.
+  if (context.isHostStopping) throw unavailable(`cannot start container ${container.name}: the host shuts down`)
   const { state } = container.record
   container.restartTimer?.cancel()
   container.restartTimer = undefined

@@ -67,7 +67,9 @@ function describePlan(plan: PromotionPlanJson): string {
     "It has the data that a restore or rollback has replaced, which may not fit the stack's code and other volumes."
   return [
     `${source} ${state}. The standby copy of ${plan.Volumes.join(', ')} on ${plan.TargetName} is as of ${plan.AsOf}.`,
-    `Up to ${durationAtMost(lost)} of writes will be lost${less}${more}.`,
+    plan.IsLossless
+      ? `No writes will be lost, because ${source} has handed them over before it shut down.`
+      : `Up to ${durationAtMost(lost)} of writes will be lost${less}${more}.`,
     ...(plan.HasFailedDisk ? [move] : []),
     ...(plan.IsBeforeRestore ? [ofRestore] : []),
     '',

@@ -448,7 +448,7 @@ describe('the automatic promotion of a standby copy', () => {
     assert.deepEqual([outcomes(), swarm.nodesOf('db')], [['promote done'], ['n2']])
   })
 
-  it('waits a quarter of an hour for a host that reboots', async () => {
+  it('waits for a host that reboots without a last copy, however long it stays away', async () => {
     await standby.deploy(stopping('auto'))
     await swarm.manager.store.update((tx) => {
       const node = must(tx.get('node', 'n1'), 'it exists')
@@ -456,8 +456,9 @@ describe('the automatic promotion of a standby copy', () => {
       tx.update('node', { ...node, spec: { ...node.spec, labels, availability: 'pause' } })
     })
     await lose('n1')
-    await standby.pass(14 * 60_000)
-    await assertPromotedAfterAMinute()
+    await standby.pass(20 * 60_000)
+    assert.deepEqual(swarm.moves, [])
+    assert.match(swarm.waitOf('db'), /skep does not do that by itself, because n1 was shut down before its last writes/)
   })
 
   it('does not undo a restore', async () => {

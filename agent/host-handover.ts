@@ -1,0 +1,87 @@
+import { delay, type Clock } from '#base/clock.js'
+import { kindOf } from '#base/errors.js'
+import type { Logger } from '#base/log.js'
+import type { Handover, HostStop } from '#model/hosts/orderly-stop.js'
+import type { Session } from './session.js'
+
+/** How long a host waits for last copies, after its containers have stopped. */
+const copyMaxMs = 120_000
+/** How long a host with standby copies waits for a manager's answer. It covers an election and a new session. */
+const silenceMaxMs = 20_000
+/** The same for other hosts, which have nothing to lose. */
+const briefSilenceMaxMs = 2_000
+const pollMs = 200
+
+/** The longest time that `HostHandover.run` takes, apart from stopping the containers. */
+export const handoverMaxMs = copyMaxMs + 2 * silenceMaxMs
+
+export interface HandoverDeps {
+  session: Pick<Session, 'describeAgain' | 'dispatcher'>
+  /** Tells this shutdown from every other. */
+  id: string
+  /** Whether a volume of this node asks for a standby copy. */
+  hasCopies: boolean
+  /** Stops all containers, and lets none start. False if one still runs. */
+  stopContainers(): Promise<boolean>
+  clock: Clock
+  log: Logger
+}
+
+/**
+ * What a node does before its host shuts down. It first tells the managers, who then promote no older copy of its
+ * volumes. If they can make a last copy, it stops its containers, and stays until the copy is complete.
+ */
+export class HostHandover {
+  /** For the node's description. */
+  hostStop: HostStop | undefined
+
+  /** Never rejects: the host shuts down in any case. */
+  async run(deps: HandoverDeps): Promise<void> {
+    const { session, id, clock, log } = deps
+    this.announce(deps, false)
+    let known: Handover | undefined
+    let heardAtMs = clock.monotonicMs()
+    let untilMs = heardAtMs + copyMaxMs
+    for (;;) {
+      const hasCopies = known ? known.volumes.length > 0 : deps.hasCopies
+      const leftMs = Math.min(untilMs, heardAtMs + (hasCopies ? silenceMaxMs : briefSilenceMaxMs)) - clock.monotonicMs()
+      if (leftMs <= 0) return hasCopies ? warnOfNoCopy(log, known) : undefined
+      const answer = await askLeader(session, Math.min(leftMs, briefSilenceMaxMs))
+      if (answer === 'unsupported') return hasCopies ? warnOfNoCopy(log, known) : undefined
+      if (answer?.hostStopId === id) {
+        known = answer
+        if (answer.volumes.length === 0 && !answer.isNeeded) return
+        if (answer.volumes.length > 0 && !this.hostStop?.hasStoppedContainers) {
+          log.info('stopping the containers, for a last copy of their volumes', { volumes: answer.volumes })
+          if (!(await deps.stopContainers())) return warnOfNoCopy(log, known)
+          this.announce(deps, true)
+          untilMs = clock.monotonicMs() + copyMaxMs
+        }
+        heardAtMs = clock.monotonicMs()
+      }
+      await delay(clock, pollMs)
+    }
+  }
+
+  private announce({ id, session }: HandoverDeps, hasStoppedContainers: boolean): void {
+    this.hostStop = { id, hasStoppedContainers }
+    session.describeAgain()
+  }
+}
+
+/** Undefined if no leader answers. A manager before 0.6.0 does not know the call. */
+async function askLeader(
+  session: HandoverDeps['session'],
+  timeoutMs: number,
+): Promise<Handover | 'unsupported' | undefined> {
+  try {
+    return await session.dispatcher().describeHandover({}, { timeoutMs })
+  } catch (thrown) {
+    return kindOf(thrown) === 'unsupported' ? 'unsupported' : undefined
+  }
+}
+
+function warnOfNoCopy(log: Logger, known: Handover | undefined): void {
+  if (known) log.warn('the last copy is not complete: the tasks wait for this host', { volumes: known.volumes })
+  else log.warn('no manager has recorded that this host shuts down, so its volumes get no last copy')
+}
