@@ -8,26 +8,39 @@ import { ForwardingController } from './executor/forwarding-controller.js'
 
 const stopping = { mark: 'cut-off', message: 'stopping, because the node has no manager' } as const
 
-/** Stops a task, and fails it, when its node has been cut off from the managers for `afterMs`. */
+/** Says how long a task may run without the managers. Both methods reject with the signal's reason. */
+export interface Fence {
+  allowsStart(signal: AbortSignal): Promise<boolean>
+  whenClosed(signal: AbortSignal): Promise<void>
+}
+
+/** The fence of `--stop-on-disconnect`. */
+export function fenceAfter(afterMs: number, contact: ManagerContact): Fence {
+  return {
+    // A daemon that has just started looks for a manager first, but must not start what may run elsewhere.
+    allowsStart: async (signal) => !contact.isCutOffFor(afterMs) || contact.reachesManager(0, signal),
+    whenClosed: (signal) => contact.whenCutOffFor(afterMs, signal),
+  }
+}
+
+/** Stops a task, and fails it, when its fence closes. */
 export class DisconnectStop extends ForwardingController {
   private isStopping: boolean
 
   constructor(
     private readonly task: Task,
-    private readonly afterMs: number,
+    private readonly fence: Fence,
     inner: Controller,
-    private readonly deps: { contact: ManagerContact; log: Logger },
+    private readonly log: Logger,
   ) {
     super(inner)
     this.isStopping = markOf(task.status) === 'cut-off'
   }
 
   override start(signal: AbortSignal, changed: () => void): Promise<void> {
-    const { contact } = this.deps
     return this.guard(signal, changed, async (either) => {
-      // A daemon that has just started looks for a manager first, but must not start what may run elsewhere.
-      if (contact.isCutOffFor(this.afterMs) && !(await contact.reachesManager(0, either))) return
-      await this.inner.start(either, changed)
+      if (await this.fence.allowsStart(either)) await this.inner.start(either, changed)
+      else this.isStopping = true
     })
   }
 
@@ -40,13 +53,12 @@ export class DisconnectStop extends ForwardingController {
   }
 
   private async guard(signal: AbortSignal, changed: () => void, step: (signal: AbortSignal) => Promise<void>) {
-    const { contact, log } = this.deps
     if (!this.isStopping) {
       const over = new AbortController()
       using either = anySignal(signal, over.signal)
-      contact.whenCutOffFor(this.afterMs, either).then(
+      this.fence.whenClosed(either).then(
         () => {
-          log.warn('stopping a task, because no manager has answered for too long', { task: this.task.id })
+          this.log.warn('stopping a task, because no manager has answered for too long', { task: this.task.id })
           this.isStopping = true
           over.abort(new TaskError({ kind: 'cut-off' }))
         },

@@ -46,6 +46,11 @@ export class ManagerContact {
     await this.sleep(forMs, this.asked, signal)
   }
 
+  askForHeartbeat(): void {
+    this.askedMs = this.deps.clock.monotonicMs()
+    this.asked.abort()
+  }
+
   isCutOffFor(durationMs: number): boolean {
     return this.deps.clock.monotonicMs() >= this.overdueAtMs + durationMs
   }
@@ -68,8 +73,7 @@ export class ManagerContact {
   async reachesManager(atLeastMs: number, signal: AbortSignal): Promise<boolean> {
     const { clock } = this.deps
     const fromMs = clock.monotonicMs()
-    this.askedMs = fromMs
-    this.asked.abort()
+    this.askForHeartbeat()
     while (this.confirmedMs < fromMs) {
       const leftMs = Math.max(fromMs + atLeastMs - clock.monotonicMs(), this.leftMs(0))
       if (leftMs <= 0) return false

@@ -7,10 +7,13 @@ import type { Logger } from '#base/log.js'
 import { jittered, type Rng } from '#base/rng.js'
 import { Sequencer } from '#base/sequencer.js'
 import { CertificateState, NodeRole, type Node } from '#model/node.js'
+import { leaseRenewalMs } from '#model/services/task-lease.js'
 import {
   dispatcherService,
   type AnswerQuestionRequest,
   type DispatcherMethods,
+  type HeartbeatRequest,
+  type HeartbeatResponse,
   type NodeQuestion,
   type ReportDataPathRequest,
   type SessionMessage,
@@ -27,6 +30,7 @@ import { followNetworks, type NetworkConsumer } from './network-stream.js'
 import { NextAttempt, type SessionConnections } from './next-attempt.js'
 import { isOutdatedManager, outdatedManagersError } from './identity/outdated-managers.js'
 import type { Reporter } from './reporter.js'
+import type { TaskLeases } from './task-leases.js'
 
 export interface SessionDeps extends DescriptionDeps {
   identity: SessionIdentity
@@ -38,6 +42,8 @@ export interface SessionDeps extends DescriptionDeps {
   reporter: Reporter
   /** Hears of each heartbeat that is answered, and may ask for one. */
   contact?: ManagerContact
+  /** Each heartbeat renews them. */
+  leases?: TaskLeases
   /** Read at the start of each session: see `Worker.listSurvivors`. */
   listSurvivors?: () => TaskStatusUpdate[]
   /** Goes with each heartbeat: see `digestOfFindings`. */
@@ -74,6 +80,8 @@ export interface SessionIdentity {
 const firstHeartbeatMs = 5_000
 /** How long a manager may take to start the session. */
 const beginTimeoutMs = 15_000
+/** A node with leases waits no longer for a session or a heartbeat, so that it has time to try another manager. */
+const leasedTimeoutMs = 8_000
 /** Long enough for an election, and for an attempt with a manager whose host is dead. */
 const reconnectGraceMs = 15_000
 const assignmentRetryMs = 500
@@ -257,8 +265,12 @@ export class Session {
     for (;;) {
       await this.waitUntilConnected(signal)
       try {
-        await this.dispatcher().heartbeat({ sessionId: this.sessionId, goodbye: true }, { signal })
-        return
+        const { attempt } = this
+        const sentMs = clock.monotonicMs()
+        const request = { sessionId: this.sessionId, goodbye: true, ...this.listLeases() }
+        const answer = await this.dispatcher().heartbeat(request, { signal })
+        // Another session may have taken the goodbye back already.
+        if (attempt === this.attempt) return this.deps.leases?.renew(grantedIds(request, answer), sentMs, true)
       } catch {
         // The leader may be changing.
         await delay(clock, shutdownNoticeRetryMs, signal)
@@ -377,9 +389,10 @@ export class Session {
     const survivors = tasks.length > 0 && { survivors: { tasks } }
     const late = new AbortController()
     // In a large swarm, sessions wait in line at the leader. To give up would waste the wait, and add work.
-    const timer = this.deps.clock.setTimer(beginTimeoutMs + this.next.pace.spreadMs, () =>
+    const timer = this.deps.clock.setTimer(this.limitWait(beginTimeoutMs + this.next.pace.spreadMs), () =>
       late.abort(new StatusError('deadline', 'the manager did not start the session in time')),
     )
+    this.deps.leases?.takeBackGoodbye()
     const stream = dispatcher
       .session(
         { description, sessionId: this.sessionId, advertiseAddress: this.deps.advertiseAddress, ...survivors },
@@ -486,25 +499,39 @@ export class Session {
     signal: AbortSignal,
     fields?: { goodbye: true },
   ): Promise<void> {
-    const { clock, rng, log, contact } = this.deps
+    const { clock, rng, log, contact, leases } = this.deps
     let periodMs = firstHeartbeatMs
     const timeoutMs = (): number => periodMs + this.next.pace.patienceMs
     while (!signal.aborted) {
       const sentMs = clock.monotonicMs()
       const findingsDigest = this.deps.findingsDigest?.()
-      const request = { sessionId: this.sessionId, ...fields, ...(findingsDigest !== undefined && { findingsDigest }) }
-      const answer = await dispatcher.heartbeat(request, { signal, timeoutMs: timeoutMs() })
+      const news = { ...fields, ...(findingsDigest !== undefined && { findingsDigest }) }
+      const request = { sessionId: this.sessionId, ...news, ...this.listLeases() }
+      const answer = await dispatcher.heartbeat(request, { signal, timeoutMs: this.limitWait(timeoutMs()) })
+      leases?.renew(grantedIds(request, answer), sentMs)
       const nextMs = answer.periodMs > 0 ? answer.periodMs : firstHeartbeatMs
       // Smaller differences are the managers' jitter.
       if (Math.abs(nextMs - periodMs) > periodMs / 2) log.debug('the heartbeat period changed', { periodMs: nextMs })
       periodMs = nextMs
-      this.next.setSpreads(answer.reconnectSpreadMs, answer.firstSpreadMs ?? 0)
+      // In a large swarm, a lease would end before its node's turn for a new session.
+      if (request.leases) this.next.setSpreads(0, 0)
+      else this.next.setSpreads(answer.reconnectSpreadMs, answer.firstSpreadMs ?? 0)
       this.deps.reporter.holdBack(answer.reportDelayMs, clock)
       // Slightly early, because the transfer takes time too.
       const waitMs = answer.waitMs > 0 ? answer.waitMs : Math.max(1, jittered(rng, periodMs * 0.85, 0.1))
       contact?.recordHeartbeat(sentMs, waitMs + timeoutMs())
-      await (contact?.pause(waitMs, signal) ?? delay(clock, waitMs, signal))
+      const pauseMs = this.limitWait(waitMs, leaseRenewalMs)
+      await (contact?.pause(pauseMs, signal) ?? delay(clock, pauseMs, signal))
     }
+  }
+
+  private listLeases(): Pick<HeartbeatRequest, 'leases'> {
+    const taskIds = this.deps.leases?.taskIds ?? []
+    return taskIds.length > 0 ? { leases: { taskIds } } : {}
+  }
+
+  private limitWait(waitMs: number, withLeasesMs = leasedTimeoutMs): number {
+    return this.listLeases().leases ? Math.min(waitMs, withLeasesMs) : waitMs
   }
 
   private async assignments(dispatcher: Client<DispatcherMethods>, signal: AbortSignal): Promise<void> {
@@ -534,6 +561,11 @@ export class Session {
       await delay(clock, assignmentRetryMs, signal)
     }
   }
+}
+
+/** A leader of 0.5.0 knows no leases. It waits for longer than those of `--stop-on-disconnect` last. */
+function grantedIds(request: HeartbeatRequest, answer: HeartbeatResponse): string[] {
+  return (answer.leases ?? request.leases)?.taskIds ?? []
 }
 
 function restoredSwarmError(address: string): StatusError {

@@ -11,11 +11,12 @@ import type { AssignmentConsumer, Assignments } from './assignments.js'
 import type { Dependencies } from './dependencies.js'
 import { statusAfterFailure } from './executor/advance.js'
 import type { Controller, Executor } from './executor/controller.js'
-import { DisconnectStop } from './disconnect-stop.js'
+import { DisconnectStop, fenceAfter } from './disconnect-stop.js'
 import { LocalRestarts } from './local-restarts.js'
 import type { ManagerContact } from './manager-contact.js'
 import { StartGate } from './start-gate.js'
 import type { TaskDb } from './task-db.js'
+import type { TaskLeases } from './task-leases.js'
 import { TaskManager } from './task-manager.js'
 
 export interface WorkerDeps {
@@ -28,6 +29,8 @@ export interface WorkerDeps {
   reporter: { report(taskId: string, status: TaskStatus): void; forget(taskId: string): void }
   /** Without it, the worker never acts in place of the managers. */
   contact?: ManagerContact
+  /** Without it, only `--stop-on-disconnect` fences a task, and only while the daemon works. */
+  leases?: TaskLeases
   /** This node's id, which its statuses contain. */
   nodeId: () => string
   clock: Clock
@@ -61,6 +64,7 @@ export class Worker implements AssignmentConsumer {
       this.deps.reporter.report(task.id, task.status)
       this.manage(task)
     }
+    this.deps.leases?.forgetOthers()
   }
 
   /** The tasks of this node, with their status. */
@@ -73,11 +77,12 @@ export class Worker implements AssignmentConsumer {
    * show that, because the end of a container is reported only once a manager answers.
    */
   listSurvivors(isUp: (containerId: string) => boolean): TaskStatusUpdate[] {
-    const { contact } = this.deps
-    const survives = ({ spec, status, desiredState }: Task): boolean =>
+    const { contact, leases } = this.deps
+    const survives = ({ id, spec, status, desiredState }: Task): boolean =>
       desiredState < TaskState.shutdown &&
       status.container !== undefined &&
       isUp(status.container.containerId) &&
+      !leases?.isEnding(id) &&
       !contact?.isCutOffFor(stopOnDisconnectMs(spec) ?? Infinity)
     return this.tasks()
       .filter((task) => task.status.state === TaskState.running && survives(task))
@@ -161,6 +166,7 @@ export class Worker implements AssignmentConsumer {
     if (present) {
       present.update(task)
       this.gate.recordTask(present.snapshot)
+      this.deps.leases?.follow(present.snapshot)
       return
     }
     const known = this.deps.db.status(task.id)
@@ -170,25 +176,30 @@ export class Worker implements AssignmentConsumer {
   }
 
   private manage(task: Task): void {
-    const { clock, rng, log } = this.deps
+    const { leases, clock, rng, log } = this.deps
     this.gate.recordTask(task)
+    leases?.follow(task)
     const manager = new TaskManager(task, this.controllerOf(task), {
       clock,
       rng,
       log,
-      report: (taskId, status) => this.report(taskId, status),
+      report: (taskId, status) => {
+        leases?.follow({ ...(this.task(taskId) ?? task), status })
+        this.report(taskId, status)
+      },
       obstacle: (taskId) => this.obstacle(taskId),
     })
     this.managers.set(task.id, manager)
   }
 
   private controllerOf(task: Task): Controller {
-    const { executor, contact, clock, log } = this.deps
+    const { executor, contact, leases, clock, log } = this.deps
     const plain = executor.controller(task)
     if (!contact || !task.spec.container) return plain
     const restarting = new LocalRestarts(task, plain, { contact, clock, log })
+    const leased = leases ? new DisconnectStop(task, leases.fenceOf(task.id), restarting, log) : restarting
     const stopAfterMs = stopOnDisconnectMs(task.spec)
-    return stopAfterMs === undefined ? restarting : new DisconnectStop(task, stopAfterMs, restarting, { contact, log })
+    return stopAfterMs === undefined ? leased : new DisconnectStop(task, fenceAfter(stopAfterMs, contact), leased, log)
   }
 
   private report(taskId: string, status: TaskStatus): void {
@@ -212,6 +223,7 @@ export class Worker implements AssignmentConsumer {
 
   private noteStopped(taskId: string): void {
     this.gate.forget(taskId)
+    this.deps.leases?.release(taskId)
     for (const id of this.held) this.managers.get(id)?.retryNow()
     this.held.clear()
   }

@@ -77,7 +77,7 @@ export interface LeaderLoopDeps extends LoopDeps {
   identity: IdentitySource
   raft: RaftMembership & { confirmRead(): Promise<void> }
   /** Serves the agents' sessions. */
-  dispatcher: Pick<Dispatcher, 'start' | 'stop' | 'ask' | 'waitForTables' | 'findingsDigestOf'> & {
+  dispatcher: Pick<Dispatcher, 'start' | 'stop' | 'ask' | 'waitForTables' | 'findingsDigestOf' | 'silentForMs'> & {
     images: Pick<Dispatcher['images'], 'isComplete' | 'holdersOf' | 'allow'>
   }
   /** Collects the logs of services. */
@@ -127,6 +127,7 @@ export function leaderLoops({
   const acme = { ...deps, waitForNodes, log: deps.log.child({ part: 'acme' }) }
   const askNode: AskNode = (...question) => dispatcher.ask(...question)
   const asking = { ...orchestration, askNode }
+  const silentForMs = (nodeId: string): number => dispatcher.silentForMs(nodeId)
   const allowImage = (nodeId: string, id: string): Disposable => dispatcher.images.allow(nodeId, id)
   const problems = problemLoop({
     ...asking,
@@ -183,7 +184,7 @@ export function leaderLoops({
     fileVersionReaperLoop(orchestration),
     eventReaperLoop(orchestration),
     constraintEnforcerLoop(orchestration),
-    cutOffTasksLoop(orchestration),
+    cutOffTasksLoop({ ...orchestration, silentForMs }),
     startOrderLoop(orchestration),
     replicatedLoop(asking),
     globalLoop(asking),

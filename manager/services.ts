@@ -1,4 +1,5 @@
 import type { Clock } from '#base/clock.js'
+import { unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
@@ -99,6 +100,11 @@ export function createServices(deps: ServiceDeps): ManagerServices {
     probeNode: deps.probeNode,
     probeHost: deps.probeHost,
     keepSurvivingTask,
+    confirmLead: async () => {
+      await raft.confirmRead()
+      // A follower can confirm a read too.
+      if (!raft.node?.isLeader) throw unavailable('this manager is no longer the leader')
+    },
   })
   const writes = new WriteOnce(deps)
   const controlCalls = confirmReads(

@@ -39,6 +39,7 @@ import { pacingOf } from './cluster-info.js'
 import { CopyCheck } from './copies.js'
 import { DataPaths } from './data-paths.js'
 import { ImageTracker } from './image-tracker.js'
+import { LeaseGrants } from './lease-grants.js'
 import { NetworkDispatch } from './network-dispatch.js'
 import { NodeLiveness } from './node-liveness.js'
 import { explainFailure, NodeQuestions, noSessionError } from './node-questions.js'
@@ -46,7 +47,7 @@ import { NodeUpdates, type KeepSurvivingTask } from './node-updates.js'
 import type { ProbeNode } from './restarting-nodes.js'
 import { cleanupNeeds, serviceNeeds } from './service-needs.js'
 import { SessionNews } from './session-news.js'
-import { Sessions } from './sessions.js'
+import { Sessions, type Session } from './sessions.js'
 import { StatusBatcher } from './status-batcher.js'
 
 export interface DispatcherDeps {
@@ -63,6 +64,8 @@ export interface DispatcherDeps {
   probeHost?: ProbeHost | undefined
   /** Without it, a node that was down stops all tasks that it had. */
   keepSurvivingTask?: KeepSurvivingTask
+  /** See `LeaseGrants`. Without it, this manager is taken for the only one. */
+  confirmLead?: () => Promise<void>
 }
 
 /**
@@ -78,6 +81,7 @@ export class Dispatcher {
   private readonly sessions: Sessions
   private readonly copies: CopyCheck
   private readonly liveness: NodeLiveness
+  private readonly leases: LeaseGrants
   private readonly updates: NodeUpdates
   private readonly statuses: StatusBatcher
   private readonly networkTables: NetworkDispatch
@@ -93,6 +97,7 @@ export class Dispatcher {
     const sendTables = (nodeId: string): void => this.networkTables.sendPending(nodeId)
     this.assignmentStreams = new AssignmentStreams({ store, clock, sessions: this.sessions, sendTables })
     this.updates = new NodeUpdates(store, clock, { ...deps, hasSession: (id) => this.sessions.has(id) })
+    this.leases = new LeaseGrants(deps)
     this.liveness = new NodeLiveness({
       ...deps,
       sessions: this.sessions,
@@ -163,7 +168,7 @@ export class Dispatcher {
     },
     reportDataPath: (request, call) => this.reportDataPath(request, call),
     answerQuestion: async ({ sessionId, ...answer }, call) => {
-      this.questions.answer(this.sessions.get(this.callerOf(call), sessionId).nodeId, answer)
+      this.questions.answer(this.hearFrom(call, sessionId).nodeId, answer)
       return {}
     },
   }
@@ -182,6 +187,7 @@ export class Dispatcher {
     this.starting = undefined
     const stop = new AbortController()
     this.running = { stop, events, ended: this.pump(events, stop.signal) }
+    this.leases.start()
     this.liveness.start(tx)
     this.images.start(tx)
   }
@@ -196,6 +202,11 @@ export class Dispatcher {
       const question = Object.values(questions).find((one) => one.kind === kind)
       throw explainFailure(thrown, this.deps.store.view().get('node', nodeId), question)
     }
+  }
+
+  /** For how long the node can have got no lease. */
+  silentForMs(nodeId: string): number {
+    return this.running ? this.leases.silentForMs(nodeId) : 0
   }
 
   findingsDigestOf(nodeId: string): number | undefined {
@@ -246,6 +257,7 @@ export class Dispatcher {
     this.questions.forget(nodeId)
     using _left = onAbort(call.signal, () => this.news.isCurrent(nodeId, news) && this.questions.forget(nodeId))
     this.liveness.onSessionBegun(nodeId)
+    this.leases.recordContact(nodeId)
     this.deps.log.info('node registered', { node: nodeId, session: session.id })
     await this.liveness.markReady(session, request, call)
     // The request lives as long as the session, so the leader would hold a second status of every task in the swarm.
@@ -258,10 +270,10 @@ export class Dispatcher {
   }
 
   private async heartbeat(
-    { sessionId, goodbye, findingsDigest }: HeartbeatRequest,
+    { sessionId, goodbye, findingsDigest, leases }: HeartbeatRequest,
     call: CallContext,
   ): Promise<HeartbeatResponse> {
-    const session = this.sessions.get(this.callerOf(call), sessionId)
+    const session = this.hearFrom(call, sessionId)
     const { nodeId } = session
     if (findingsDigest !== undefined) session.findingsDigest = findingsDigest
     this.networkTables.recordContact(nodeId)
@@ -269,7 +281,15 @@ export class Dispatcher {
     const { periodMs, waitMs } = this.liveness.onHeartbeat(nodeId)
     if (goodbye) await this.liveness.beginGrace(nodeId)
     else if (isUnreachable(view.get('node', nodeId))) this.ignoreLoss(this.markReachable(nodeId))
-    return { periodMs, waitMs, ...pacingOf(view) }
+    const granted = leases && { leases: { taskIds: await this.leases.grant(nodeId, leases.taskIds) } }
+    return { periodMs, waitMs, ...pacingOf(view), ...granted }
+  }
+
+  /** For the calls that can renew a lease, or tell of a new one. */
+  private hearFrom(call: CallContext, sessionId: string): Session {
+    const session = this.sessions.get(this.callerOf(call), sessionId)
+    this.leases.recordContact(session.nodeId)
+    return session
   }
 
   private async updateDescription(
@@ -301,7 +321,7 @@ export class Dispatcher {
   }
 
   private async updateTaskStatus({ sessionId, updates }: UpdateTaskStatusRequest, call: CallContext): Promise<Empty> {
-    const { nodeId } = this.sessions.get(this.callerOf(call), sessionId)
+    const { nodeId } = this.hearFrom(call, sessionId)
     await this.statuses.report(nodeId, updates)
     return {}
   }
@@ -410,6 +430,7 @@ export class Dispatcher {
   private nodeChanged({ action, object, old }: Extract<StoreEvent, { table: 'node' }>): void {
     if (action === 'remove') {
       this.liveness.forget(object.id)
+      this.leases.forget(object.id)
       this.forgetReports(object.id)
       this.sessions.end(object.id, new StatusError('forbidden', `node ${object.id} was removed from the swarm`))
       this.news.forget(object.id)

@@ -76,7 +76,7 @@ export class NodeUpdates {
     observedRole?: NodeRole,
     reported: readonly TaskStatusUpdate[] = [],
   ): Promise<void> {
-    const status = { state: 'ready', message: '', address } as const
+    const status = { state: 'ready', message: '', address, hasSaidGoodbye: false } as const
     const survivors = reported.slice(0, survivorsMax)
     try {
       await this.writer.add(nodeId, { status, description, survivors, ...(observedRole && { observedRole }) })
@@ -115,7 +115,7 @@ export class NodeUpdates {
   /** The node's daemon has said goodbye. */
   markRestarting(nodeId: string): Promise<void> {
     const message = `skepd is stopped or restarts: ${restartEffect}`
-    return this.writer.add(nodeId, { status: { state: 'disconnected', message } })
+    return this.writer.add(nodeId, { status: { state: 'disconnected', message, hasSaidGoodbye: true } })
   }
 
   /** The node runs, but gets no session. */
@@ -150,6 +150,10 @@ function changeStatus<Status extends StatusChange>(old: Status, change: StatusCh
   return { ...kept, ...change } as Status
 }
 
+function withoutFalseGoodbye({ hasSaidGoodbye, ...status }: Node['status']): Node['status'] {
+  return { ...status, ...(hasSaidGoodbye && { hasSaidGoodbye }) }
+}
+
 function merge(waiting: NodeUpdate, update: NodeUpdate): NodeUpdate {
   if (!waiting.status || !update.status) return { ...waiting, ...update }
   const { onlyReady: _, ...rest } = { ...waiting, ...update }
@@ -174,7 +178,7 @@ function decide(
   const keepsStatus = !status || (onlyReady && node.status.state !== 'ready')
   const changed = withOrderlyStop({
     ...node,
-    status: keepsStatus ? node.status : changeStatus(node.status, status),
+    status: keepsStatus ? node.status : withoutFalseGoodbye(changeStatus(node.status, status)),
     ...(description && {
       description: withOwnKeys(tx, nodeId, withNewestSettings(node, sanitizeDescription(description))),
     }),

@@ -216,6 +216,8 @@ export interface Node {
     cause?: NodeStatusCause
     /** For a node that is ready, the fault of its data path. The message adds a remedy. */
     dataPathFault?: string
+    /** From its daemon's goodbye until its next session. Its leases last for `restartGraceMs` then. */
+    hasSaidGoodbye?: boolean
     address: string
   }
   /** Maintained by the leader. Present while the node is a member of the Raft group. */

@@ -11,6 +11,7 @@ import type { NetworkConsumer } from '#agent/network-stream.js'
 import type { AttachmentManagers } from '#agent/executor/attached-networks.js'
 import type { ManagerContact } from '#agent/manager-contact.js'
 import type { Reporter } from '#agent/reporter.js'
+import type { TaskLeases } from '#agent/task-leases.js'
 
 /** The result of this node's health checks of the data path. */
 export type DataPathReport = Omit<ReportDataPathRequest, 'sessionId'>
@@ -53,6 +54,7 @@ export interface AgentSide {
   readonly reporter: Reporter
   /** Tells the tasks whether the node has a manager. */
   readonly contact?: ManagerContact
+  readonly leases?: TaskLeases
   /** Streams to and from other nodes. */
   readonly peers: HostPeers
   /** See `digestOfFindings`. Undefined until the host has been examined. */

@@ -24,6 +24,7 @@ import { Reporter } from '#agent/reporter.js'
 import { TaskDb } from '#agent/task-db.js'
 import { drainTask } from '#agent/task-drain.js'
 import { TmpfsFileKeeper } from '#agent/task-files-keeper.js'
+import { TaskLeases } from '#agent/task-leases.js'
 import { createHostMeter } from '#agent/usage/host-meter.js'
 import { UsageReporter } from '#agent/usage/usage-reporter.js'
 import { Worker } from '#agent/worker.js'
@@ -54,6 +55,7 @@ import { encryptionCheck } from './encryption-check.js'
 import type { AttachedContainers } from '#agent/executor/attached-networks.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import type { Engine } from '#engine/containers/engine.js'
+import { openKillTimers } from '#engine/containers/life/container-kill-timers.js'
 import { bootId, readSysctl } from '#engine/kernel/sysctl.js'
 import { readUsageCounters } from '#engine/containers/view/usage-counters.js'
 import { isLocalImage } from '#engine/image/local-image.js'
@@ -93,6 +95,7 @@ const stepsAtOnce = 16
 export class LocalAgent implements AgentSide, Disposable {
   readonly reporter = new Reporter()
   readonly contact: ManagerContact
+  readonly leases: TaskLeases
   readonly cleanup: CleanupSwitch
   readonly peers = new HostPeers()
   findingsDigest: number | undefined
@@ -137,6 +140,11 @@ export class LocalAgent implements AgentSide, Disposable {
     // The first use of a bucket writes, which a failed disk would refuse.
     this.shutdowns = deps.parts.db.bucket('host-shutdown')
     this.contact = new ManagerContact({ ...deps, records: deps.parts.db.bucket('manager-contact') })
+    this.leases = new TaskLeases({
+      ...deps,
+      timers: openKillTimers(deps.parts.engine, join(deps.config['exec-root'], 'leases')),
+      askForHeartbeat: () => this.contact.askForHeartbeat(),
+    })
     this.cleanup = new CleanupSwitch(deps.parts.db, deps.log)
     this.files = new TmpfsFileKeeper(join(deps.config['exec-root'], 'tasks'))
     const { images, registries, events, db } = deps.parts
@@ -511,7 +519,8 @@ export class LocalAgent implements AgentSide, Disposable {
 
   private async drain(taskId: string, signal: AbortSignal, watchesSockets?: boolean): Promise<void> {
     const { swarm } = this
-    if (!swarm) return
+    // The wait for a manager would use up the time that the container has for its stop.
+    if (!swarm || this.leases.isEnding(taskId)) return
     const { clock, log } = this.deps
     const managers = {
       waitUntilConnected: swarm.attachments.waitUntilConnected.bind(swarm.attachments),
@@ -599,6 +608,7 @@ export class LocalAgent implements AgentSide, Disposable {
       volumes: parts.clusterVolumes,
       reporter: this.reporter,
       contact: this.contact,
+      leases: this.leases,
       nodeId: () => this.nodeId,
       clock,
       rng,

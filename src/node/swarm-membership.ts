@@ -168,6 +168,7 @@ export class SwarmMembership {
       listSurvivors: () => agent.listSurvivors?.() ?? [],
       findingsDigest: () => agent.findingsDigest,
       ...(agent.contact && { contact: agent.contact }),
+      ...(agent.leases && { leases: agent.leases }),
       clock,
       rng,
       log: log.child({ part: 'session' }),

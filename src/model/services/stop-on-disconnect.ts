@@ -28,15 +28,10 @@ export function refusesFence(spec: Pick<TaskSpec, 'container'>): boolean {
   return spec.container?.labels[stopOnDisconnectLabel] !== undefined && stopOnDisconnectMs(spec) === undefined
 }
 
-/** The duration of the fence that `x-failover` gives a task. */
-const failoverFenceMs = 30_000
-
-/** After how long without a manager the managers can rely on the task's node to stop it. Undefined if they cannot. */
-export function fenceMsOf({ spec, fence }: Pick<Task, 'spec' | 'fence'>): number | undefined {
-  return stopOnDisconnectMs(spec) ?? (fence?.isConfirmed ? failoverFenceMs : undefined)
+/** Whether the managers can rely on the task's node to stop it when it is cut off. */
+export function isFenced({ spec, fence }: Pick<Task, 'spec' | 'fence'>): boolean {
+  return stopOnDisconnectMs(spec) !== undefined || fence?.isConfirmed === true
 }
-
-export const isFenced = (task: Pick<Task, 'spec' | 'fence'>): boolean => fenceMsOf(task) !== undefined
 
 /** Timers hold no more than 24 days. */
 const durationMaxNs = 7 * 24 * 3600 * 1e9

@@ -20415,6 +20415,9 @@ export namespace skep {
             /** NodeStatus dataPathFault. */
             dataPathFault?: (string|null);
 
+            /** NodeStatus hasSaidGoodbye. */
+            hasSaidGoodbye?: (boolean|null);
+
             /**
              * Creates a new NodeStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -20461,6 +20464,9 @@ export namespace skep {
 
                 /** NodeStatus dataPathFault */
                 dataPathFault?: (string|null);
+
+                /** NodeStatus hasSaidGoodbye */
+                hasSaidGoodbye?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -36485,6 +36491,9 @@ export namespace skep {
             /** HeartbeatRequest findingsDigest. */
             findingsDigest?: (number|null);
 
+            /** HeartbeatRequest leases. */
+            leases?: (skep.v1.TaskLeases.$Properties|null);
+
             /**
              * Creates a new HeartbeatRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -36526,12 +36535,80 @@ export namespace skep {
                 /** HeartbeatRequest findingsDigest */
                 findingsDigest?: (number|null);
 
+                /** HeartbeatRequest leases */
+                leases?: (skep.v1.TaskLeases.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a HeartbeatRequest. */
             type $Shape = skep.v1.HeartbeatRequest.$Properties;
+        }
+
+        /**
+         * Properties of a TaskLeases.
+         * @deprecated Use skep.v1.TaskLeases.$Properties instead.
+         */
+        interface ITaskLeases extends skep.v1.TaskLeases.$Properties {
+        }
+
+        /** Represents a TaskLeases. */
+        class TaskLeases {
+
+            /**
+             * Constructs a new TaskLeases.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.TaskLeases.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TaskLeases taskIds. */
+            taskIds: string[];
+
+            /**
+             * Creates a new TaskLeases instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TaskLeases instance
+             */
+            static create(properties: skep.v1.TaskLeases.$Shape): skep.v1.TaskLeases & skep.v1.TaskLeases.$Shape;
+            static create(properties?: skep.v1.TaskLeases.$Properties): skep.v1.TaskLeases;
+
+            /**
+             * Encodes the specified TaskLeases message. Does not implicitly {@link skep.v1.TaskLeases.verify|verify} messages.
+             * @param message TaskLeases message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.TaskLeases.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TaskLeases message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.TaskLeases & skep.v1.TaskLeases.$Shape} TaskLeases
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskLeases & skep.v1.TaskLeases.$Shape;
+        }
+
+        namespace TaskLeases {
+
+            /** Properties of a TaskLeases. */
+            interface $Properties {
+
+                /** TaskLeases taskIds */
+                taskIds?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TaskLeases. */
+            type $Shape = skep.v1.TaskLeases.$Properties;
         }
 
         /**
@@ -36567,6 +36644,9 @@ export namespace skep {
 
             /** HeartbeatResponse firstSpreadMs. */
             firstSpreadMs: number;
+
+            /** HeartbeatResponse leases. */
+            leases?: (skep.v1.TaskLeases.$Properties|null);
 
             /**
              * Creates a new HeartbeatResponse instance using the specified properties.
@@ -36614,6 +36694,9 @@ export namespace skep {
 
                 /** HeartbeatResponse firstSpreadMs */
                 firstSpreadMs?: (number|null);
+
+                /** HeartbeatResponse leases */
+                leases?: (skep.v1.TaskLeases.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

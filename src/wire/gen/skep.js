@@ -31510,6 +31510,7 @@ export const skep = $root.skep = (() => {
             NodeStatus.prototype.address = "";
             NodeStatus.prototype.cause = null;
             NodeStatus.prototype.dataPathFault = null;
+            NodeStatus.prototype.hasSaidGoodbye = null;
 
             let $oneOfFields;
 
@@ -31522,6 +31523,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NodeStatus.prototype, "_dataPathFault", {
                 get: $util.oneOfGetter($oneOfFields = ["dataPathFault"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NodeStatus.prototype, "_hasSaidGoodbye", {
+                get: $util.oneOfGetter($oneOfFields = ["hasSaidGoodbye"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -31546,6 +31553,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(34).string(message.cause);
                 if (message.dataPathFault != null)
                     writer.uint32(42).string(message.dataPathFault);
+                if (message.hasSaidGoodbye != null)
+                    writer.uint32(240).bool(message.hasSaidGoodbye);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -31618,6 +31627,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.dataPathFault = reader.stringVerify();
                             message._dataPathFault = "dataPathFault";
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 0)
+                                break;
+                            message.hasSaidGoodbye = reader.bool();
+                            message._hasSaidGoodbye = "hasSaidGoodbye";
                             continue;
                         }
                     }
@@ -56493,6 +56509,7 @@ export const skep = $root.skep = (() => {
             HeartbeatRequest.prototype.sessionId = "";
             HeartbeatRequest.prototype.goodbye = null;
             HeartbeatRequest.prototype.findingsDigest = null;
+            HeartbeatRequest.prototype.leases = null;
 
             let $oneOfFields;
 
@@ -56525,6 +56542,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(16).bool(message.goodbye);
                 if (message.findingsDigest != null)
                     writer.uint32(24).uint32(message.findingsDigest);
+                if (message.leases != null)
+                    $root.skep.v1.TaskLeases.encode(message.leases, writer.uint32(82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -56581,6 +56600,12 @@ export const skep = $root.skep = (() => {
                             message._findingsDigest = "findingsDigest";
                             continue;
                         }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.leases = $root.skep.v1.TaskLeases.decode(reader, reader.size(), $undefined, _depth + 1, message.leases);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -56601,6 +56626,93 @@ export const skep = $root.skep = (() => {
             return HeartbeatRequest;
         })();
 
+        v1.TaskLeases = (function() {
+
+            const TaskLeases = function (properties) {
+                this.taskIds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            TaskLeases.prototype.taskIds = $util.emptyArray;
+
+            TaskLeases.create = function(properties) {
+                return new TaskLeases(properties);
+            };
+
+            TaskLeases.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.taskIds != null && message.taskIds.length)
+                    for (let i = 0; i < message.taskIds.length; ++i)
+                        writer.uint32(10).string(message.taskIds[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            TaskLeases.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.TaskLeases();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.taskIds && message.taskIds.length))
+                                message.taskIds = [];
+                            message.taskIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return TaskLeases;
+        })();
+
         v1.HeartbeatResponse = (function() {
 
             const HeartbeatResponse = function (properties) {
@@ -56615,6 +56727,7 @@ export const skep = $root.skep = (() => {
             HeartbeatResponse.prototype.waitMs = 0;
             HeartbeatResponse.prototype.reportDelayMs = 0;
             HeartbeatResponse.prototype.firstSpreadMs = 0;
+            HeartbeatResponse.prototype.leases = null;
 
             HeartbeatResponse.create = function(properties) {
                 return new HeartbeatResponse(properties);
@@ -56637,6 +56750,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(32).uint32(message.reportDelayMs);
                 if (message.firstSpreadMs != null && message.firstSpreadMs !== 0)
                     writer.uint32(40).uint32(message.firstSpreadMs);
+                if (message.leases != null)
+                    $root.skep.v1.TaskLeases.encode(message.leases, writer.uint32(82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -56713,6 +56828,12 @@ export const skep = $root.skep = (() => {
                                 message.firstSpreadMs = value;
                             else
                                 delete message.firstSpreadMs;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.leases = $root.skep.v1.TaskLeases.decode(reader, reader.size(), $undefined, _depth + 1, message.leases);
                             continue;
                         }
                     }

@@ -71,6 +71,8 @@ export interface HeartbeatRequest {
   goodbye?: boolean
   /** See `digestOfFindings`. */
   findingsDigest?: number
+  /** The tasks whose leases the node wants renewed. */
+  leases?: { taskIds: string[] }
 }
 
 export interface HeartbeatResponse {
@@ -79,6 +81,8 @@ export interface HeartbeatResponse {
   waitMs: number
   reportDelayMs: number
   firstSpreadMs?: number
+  /** Those of the request that are renewed. */
+  leases?: { taskIds: string[] }
 }
 
 export interface AssignmentsRequest {

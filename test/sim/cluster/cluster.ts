@@ -78,9 +78,7 @@ export class SimCluster {
     const log = (line: string): void => this.log.add(line)
     const violation = (what: string): void => this.violate(what)
     const staysWithVolume = new StaysWithVolume(violation)
-    const oneWriter = new OneWriter(violation, (name) =>
-      this.hosts.some((host) => host.name === name && host.isPunctual),
-    )
+    const oneWriter = new OneWriter(violation)
     this.containers = new RunningContainers(this.clock, hostResources.memoryBytes, {
       log,
       violation,

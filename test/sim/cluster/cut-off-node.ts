@@ -113,8 +113,14 @@ export function reportsAfterCut(): Promise<void> {
 /** The cut lasts, and the daemon is killed during it. Throws unless the task stops before it runs elsewhere. */
 export function stopsOnDisconnect(): Promise<void> {
   return cutOff({ labels: { [stopOnDisconnectLabel]: '60s' } }, async (cluster, host, runsOn) => {
+    const [old] = cluster.containers.all
     await cluster.run(40_000)
     host.kill()
+    await cluster.until(
+      'the daemon stops the task before its lease ends',
+      40_000,
+      () => old?.container.retired === true,
+    )
     await cluster.until('the task runs elsewhere', 120_000, () => runsOn() !== '' && runsOn() !== host.name)
   })
 }

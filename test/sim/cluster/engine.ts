@@ -79,6 +79,12 @@ export class SimEngine {
     await Promise.all(running.map((container) => this.stop(container, 10_000, process)))
   }
 
+  /** As SIGKILL from outside the daemon does. */
+  kill(ref: string): void {
+    const container = [...this.containers.values()].find(({ id, name }) => id === ref || name === ref)
+    if (container?.state.Running) this.exit(container, 137)
+  }
+
   /** The programs of all containers fail. */
   crashAll(): void {
     for (const container of this.containers.values()) if (container.state.Running) this.exit(container, 1)

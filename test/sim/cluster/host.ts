@@ -9,6 +9,7 @@ import { Reporter } from '#agent/reporter.js'
 import { Session } from '#agent/session.js'
 import { TaskDb } from '#agent/task-db.js'
 import { drainTask } from '#agent/task-drain.js'
+import { TaskLeases } from '#agent/task-leases.js'
 import { Worker } from '#agent/worker.js'
 import { StatusError } from '#base/errors.js'
 import { idSource } from '#base/id.js'
@@ -40,6 +41,7 @@ import { SimIdentity, type HeldCertificate, type SimAuthority } from './certific
 import { daemonLog } from './daemon-log.js'
 import { SimEngine, type ContainerWatcher } from './engine.js'
 import { HostTables } from './host-tables.js'
+import { SimKillTimers } from './kill-timers.js'
 import { volumesOf } from './one-writer.js'
 import { epochMs, processClock, type Process } from './process.js'
 import { SimRecords } from './records.js'
@@ -149,6 +151,7 @@ export class SimHost {
   private ending = new AbortController()
   private readonly disk = new MemoryDisk()
   private readonly records: SimRecords
+  private readonly killTimers: SimKillTimers
   private readonly log: Logger
 
   constructor(
@@ -172,6 +175,7 @@ export class SimHost {
       ended: (host, container) => containers.ended(host, container),
     })
     this.engine.isLocked = (volume) => this.volumes.locked.includes(volume)
+    this.killTimers = new SimKillTimers(clock, (ref) => this.engine.kill(ref))
     this.records = new SimRecords(clock, seededRng(rng.below(2 ** 31)))
     this.disk.before = (operation) => this.wait(operation === 'sync' ? 1 + rng.below(rng.below(20) === 0 ? 200 : 5) : 0)
   }
@@ -236,6 +240,8 @@ export class SimHost {
     const dependencies = new Dependencies()
     const records = this.records.viewOf(process)
     const contact = new ManagerContact({ ...deps, records: records.bucket('manager-contact') })
+    const timers = this.killTimers.viewOf(process)
+    const leases = new TaskLeases({ ...deps, timers, askForHeartbeat: () => contact.askForHeartbeat() })
     const description: NodeDescription = {
       hostname: this.name,
       platform: { architecture: 'x86_64', os: 'linux' },
@@ -263,6 +269,7 @@ export class SimHost {
       networks: this.tables,
       reporter,
       contact,
+      leases,
       listSurvivors: (): TaskStatusUpdate[] => worker.listSurvivors((id) => this.engine.isUp(id)),
       describe: () => ({
         ...description,
@@ -295,7 +302,9 @@ export class SimHost {
           },
           release: () => Promise.resolve(),
         },
-        drain: (taskId, signal) => drainTask({ managers: drainManagers, ...deps }, taskId, signal),
+        drain: async (taskId, signal) => {
+          if (!leases.isEnding(taskId)) await drainTask({ managers: drainManagers, ...deps }, taskId, signal)
+        },
         files: this.files.viewOf(process),
         fileSource: dependencies,
         owners: { volumeLabels: () => undefined, isLocalImage: () => false, checkMayPull: () => Promise.resolve() },
@@ -307,6 +316,7 @@ export class SimHost {
     const worker = new Worker({
       db: new TaskDb(records),
       contact,
+      leases,
       executor,
       dependencies,
       reporter,
@@ -446,7 +456,10 @@ export class SimHost {
 
   /** The daemon is killed, and containers run on. With `power`, the whole host goes down. */
   kill(power = false): void {
-    if (power) this.hasPower = false
+    if (power) {
+      this.hasPower = false
+      this.killTimers.powerOff()
+    }
     const { process } = this
     if (!process) {
       // Its containers run on without a daemon.
@@ -552,6 +565,13 @@ export class SimHost {
   private async endSwarmParts(): Promise<void> {
     this.ending.abort(new Error('the daemon stops'))
     await Promise.allSettled([this.worker?.close(), this.managerRole?.[Symbol.asyncDispose]()])
+  }
+
+  /** The daemon is killed, and stays away. Containers run on. */
+  crashForGood(): void {
+    if (!this.process) return
+    this.world.log(`${this.name}: the daemon crashes for good`)
+    this.drop(this.process, false)
   }
 
   /** The host leaves the swarm: all of its tasks end. Resolves when it has. */

@@ -19,11 +19,7 @@ export class OneWriter {
   /** The ids of the tasks that nodes had when they were found down or were removed, or without data when unreachable. */
   private readonly givenUp = new Set<string>()
 
-  /** `isPunctual`: whether the host's daemon has been in a state to stop a container in time. */
-  constructor(
-    private readonly violation: (what: string) => void,
-    private readonly isPunctual: (host: string) => boolean,
-  ) {}
+  constructor(private readonly violation: (what: string) => void) {}
 
   /** A change of the cluster's state. */
   observe(event: StoreEvent, view: ReadTx): void {
@@ -60,10 +56,10 @@ export class OneWriter {
     return isSameSlot ? 'its slot' : undefined
   }
 
-  private isOutOfReach({ host, container }: Running): boolean {
+  private isOutOfReach({ container }: Running): boolean {
     const labels = container.body.Labels ?? {}
     if (!this.givenUp.has(labels[TaskLabel.taskId] ?? '')) return false
-    return labels[stopOnDisconnectLabel] === undefined || !this.isPunctual(host)
+    return labels[stopOnDisconnectLabel] === undefined
   }
 }
 

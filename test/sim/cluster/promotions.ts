@@ -62,7 +62,7 @@ export class PromotionsAreSafe {
     if (!source) return
     if (!old) {
       const writer = this.findWriter(move)
-      if (writer && move.cause === 'auto-promote' && source.isPunctual)
+      if (writer && move.cause === 'auto-promote')
         this.deps.violation(
           `a copy is promoted by itself while ${shortName(writer.container)} writes on ${source.name}`,
         )

@@ -46,6 +46,7 @@ export class TestManager implements AsyncDisposable {
   /** Every manager has it, whether it leads or not. */
   private readonly released: ReleasedAddresses
   private loops: LeaderLoop[] = []
+  private ledSinceMs = 0
   /**
    * There is no Raft group, so the role manager would take the status of a manager from the nodes that tests give it to.
    * The problem loop has a round every few seconds, and some tests let months pass.
@@ -82,7 +83,14 @@ export class TestManager implements AsyncDisposable {
     return manager
   }
 
+  /** A node is heard until the last change of its record, which finds it down. */
+  silentForMs(nodeId: string): number {
+    const sinceMs = this.clock.nowMs() - (this.store.view().get('node', nodeId)?.meta.updatedAtMs ?? 0)
+    return Math.min(sinceMs, this.clock.monotonicMs() - this.ledSinceMs)
+  }
+
   start(): void {
+    this.ledSinceMs = this.clock.monotonicMs()
     const all = leaderLoops({
       ...this.deps,
       ...this.surroundings(),
@@ -130,6 +138,7 @@ export class TestManager implements AsyncDisposable {
         stop: done,
         waitForTables: done,
         findingsDigestOf: () => undefined,
+        silentForMs: (nodeId) => this.silentForMs(nodeId),
         ask: (...question) => this.askNode(...question),
         images: {
           isComplete: false,

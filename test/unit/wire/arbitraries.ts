@@ -569,10 +569,12 @@ export const anyNode = record<Node>(
         message: text,
         cause: fc.constantFrom('unreachable', 'outdated'),
         dataPathFault: text,
+        hasSaidGoodbye: fc.boolean(),
         address: text,
       },
       'cause',
       'dataPathFault',
+      'hasSaidGoodbye',
     ),
     managerStatus: record<NonNullable<Node['managerStatus']>>({
       raftId: count,

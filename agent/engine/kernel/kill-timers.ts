@@ -1,0 +1,105 @@
+import { spawn, type ChildProcess } from 'node:child_process'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Clock } from '#base/clock.js'
+import { errnoOf } from '#base/errors.js'
+import type { Logger } from '#base/log.js'
+import type { ThawSwitch } from './thaw-guard.js'
+
+/**
+ * Reads its file at least every 2 s, and ends when that is gone or names another daemon. The deadline is in hundredths of
+ * a second since the boot, which also counts the time of a suspend. A frozen process of cgroups v1 dies only once it is
+ * thawed. Kernels before 5.14 have no `cgroup.kill`.
+ */
+const script = `while read -r deadline owner <"$1" && [ "$owner" = "$2" ]; do
+  read -r uptime _ </proc/uptime
+  left=$((deadline - \${uptime%.*} * 100 - 1\${uptime#*.} + 100))
+  if [ $left -le 0 ]; then
+    group=\${3%/*}
+    [ -e "$group/cgroup.kill" ] && echo 1 >"$group/cgroup.kill"
+    while read -r pid; do kill -9 "$pid"; done <"$group/cgroup.procs"
+    echo "$4" >"$3"
+    sleep 0.2
+  elif [ $left -le 200 ]; then sleep 0.1
+  else sleep 2
+  fi
+done`
+
+interface KillTimerDeps {
+  /** On a file system that a boot empties. */
+  directory: string
+  /** Of the container's cgroup. Undefined if there is no such container. */
+  thawSwitchOf: (containerRef: string) => ThawSwitch | undefined
+  /** Takes a process out of the daemon's cgroup. */
+  onProcess: (pid: number) => Promise<void>
+  /** Tells this daemon from earlier ones. */
+  daemonId: string
+  clock: Clock
+  log: Logger
+}
+
+const readUptimeMs = (): number => 1000 * Number.parseFloat(readFileSync('/proc/uptime', 'utf8'))
+
+/** Keeps a shell for each timer, which kills a container's processes at the deadline in its file without the daemon. */
+export class ShellKillTimers {
+  private readonly shells = new Map<string, ChildProcess>()
+
+  constructor(private readonly deps: KillTimerDeps) {}
+
+  set(name: string, containerRef: string, atMs: number): void {
+    const { directory, daemonId, clock } = this.deps
+    // In this order, a pause between the two readings can only make the deadline earlier.
+    const deadlineMs = readUptimeMs() + atMs - clock.monotonicMs()
+    const path = join(directory, name)
+    mkdirSync(directory, { recursive: true, mode: 0o700 })
+    writeFileSync(`${path}.new`, `${Math.max(0, Math.floor(deadlineMs / 10))} ${daemonId}\n`)
+    renameSync(`${path}.new`, path)
+    // So each renewal also replaces a shell that was killed.
+    if (!this.shells.has(name)) this.startShell(name, containerRef)
+  }
+
+  read(name: string): number | undefined {
+    const { directory, clock, log } = this.deps
+    try {
+      const deadlineMs = 10 * Number.parseInt(readFileSync(join(directory, name), 'utf8'))
+      return Number.isNaN(deadlineMs) ? undefined : clock.monotonicMs() + deadlineMs - readUptimeMs()
+    } catch (err) {
+      if (errnoOf(err) !== 'ENOENT') log.warn('cannot read the deadline of a container', { name, err })
+      return undefined
+    }
+  }
+
+  cancel(name: string): void {
+    const { directory, log } = this.deps
+    const pid = this.shells.get(name)?.pid
+    this.shells.delete(name)
+    try {
+      rmSync(join(directory, name), { force: true })
+      // The whole group, for the shell's `sleep`.
+      if (pid !== undefined) process.kill(-pid, 'SIGKILL')
+    } catch (err) {
+      log.warn('cannot remove the deadline of a container', { name, err })
+    }
+  }
+
+  keepOnly(isKept: (name: string) => boolean): void {
+    const { directory } = this.deps
+    for (const name of existsSync(directory) ? readdirSync(directory) : []) if (!isKept(name)) this.cancel(name)
+  }
+
+  private startShell(name: string, containerRef: string): void {
+    const { directory, daemonId, thawSwitchOf, onProcess, log } = this.deps
+    const thaw = thawSwitchOf(containerRef)
+    if (!thaw) return
+    const args = ['-c', script, 'skep-lease', join(directory, name), daemonId, thaw.file, thaw.value]
+    const shell = spawn('/bin/sh', args, { stdio: 'ignore', detached: true, cwd: '/', env: {} })
+    const forget = (): void => {
+      if (this.shells.get(name) === shell) this.shells.delete(name)
+    }
+    const warn = (err: unknown): void => log.warn('cannot watch the deadline of a container', { name, err })
+    shell.on('exit', forget).on('error', warn).unref()
+    if (shell.pid === undefined) throw new Error('cannot start /bin/sh')
+    this.shells.set(name, shell)
+    onProcess(shell.pid).catch(warn)
+  }
+}
