@@ -90,6 +90,13 @@ export class Worker implements AssignmentConsumer {
       .map(({ id, status }) => ({ taskId: id, status }))
   }
 
+  /** The fences that hold now, and also after a restart of the daemon. */
+  listFences(): { taskId: string; version: number }[] {
+    return this.tasks().flatMap(({ id, fence }) =>
+      fence && this.deps.db.get(id)?.fence?.version === fence.version ? { taskId: id, version: fence.version } : [],
+    )
+  }
+
   /** Whether the task belongs to this node, or is being removed. */
   has(taskId: string): boolean {
     return this.managers.has(taskId) || this.removals.has(taskId)

@@ -29,6 +29,7 @@ import { locationCheckerLoop } from './data/locations/location-checker.js'
 import { locationRecorderLoop } from './data/locations/location-recorder.js'
 import { pathCheckerLoop } from './data/locations/path-checker.js'
 import { failoverLoop } from './data/moves/failover-loop.js'
+import { fenceLoop } from './data/moves/fence-loop.js'
 import { moveLoop } from './data/moves/move-loop.js'
 import { restoreLoop } from './volume-copies/restore/restore-loop.js'
 import { standbyLoop } from './volume-copies/standby/standby-loop.js'
@@ -164,6 +165,7 @@ export function leaderLoops({
     forgottenCopiesLoop(asking),
     moveLoop({ ...asking, allowImage }),
     failoverLoop(asking),
+    fenceLoop(asking),
     standbyLoop({ ...asking, allowImage }),
     ...(deps.openCatalog ? [recoveryLoop({ ...asking, openCatalog: deps.openCatalog })] : []),
     restoreLoop(asking),

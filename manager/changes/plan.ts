@@ -15,6 +15,7 @@ import type { ReadTx, WriteTx } from '../store/store.js'
 import { withDatabaseRisks } from './database-risks.js'
 import { prepareDeployment, type Deployment } from './deployment.js'
 import { warnOfDroppedFiles } from './dropped-files.js'
+import { describeFailover } from './failover-notes.js'
 import { chooseVolumeNodes } from './filled-volumes.js'
 import { Forecast } from './forecast.js'
 import { forecastPaths } from './path-forecast.js'
@@ -72,6 +73,8 @@ export async function planDeployment(
   const ofPaths = await forecastPaths(deps, before, copy, deployment.request, written)
   errors.push(...ofPaths.errors)
   if (ofPaths.notes.length > 0) remarks.notes = [...(remarks.notes ?? []), ...ofPaths.notes]
+  const ofFailover = errors.length > 0 ? [] : describeFailover(before, copy.view(), stack)
+  if (ofFailover.length > 0) remarks.notes = [...(remarks.notes ?? []), ...ofFailover]
   const future = new Forecast(before, copy.view(), deps, remarks.rollbackTo !== undefined)
   const forecast = await runSteps(future.changes(), deps.clock, () => deps.store.nextTurn())
   const describeServices = (ignored: readonly string[]): PlannedChange[] => {

@@ -20,6 +20,7 @@ import { errorFields } from '#model/monitoring/failure-message.js'
 import { failureOfStartOrder } from '#model/monitoring/failure-of.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { waitForRestore } from '../stack-copies/rules/restore-gates.js'
+import { firstFenceOf } from '../data/rules/fences.js'
 import { withCheckedImage } from './checked-image.js'
 import type { Filter } from './filters/filter.js'
 import { namespacesFilter } from './filters/namespaces.js'
@@ -436,6 +437,7 @@ export class Scheduler implements LoopHandler {
     }
     tx.update('task', {
       ...withCheckedImage(tx, task),
+      ...firstFenceOf(tx, task, node.id),
       nodeId: decision.nodeId,
       status,
       assignedGenericResources: decision.generic,

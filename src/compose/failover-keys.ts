@@ -1,10 +1,9 @@
-/* The key `x-failover` of a file and of its volumes. It becomes labels of the services, so a change of it restarts no task. */
+/* The key `x-failover` of a file and of its volumes. It becomes labels whose change restarts no task. */
 import { invalid } from '#base/errors.js'
 import { CopyLabel } from '#model/data/copy-labels.js'
 import type { FailoverMode } from '#model/data/failover.js'
-import { cleanPath } from '#model/data/task-data.js'
 import { failoverSettings } from '#model/settings/failover-settings.js'
-import { anyType, listMounts, volumeBackup, withServiceLabels } from './backup-keys.js'
+import { anyType, volumeBackup, withServiceLabels } from './backup-keys.js'
 import type { Shape } from './shapes.js'
 import type { ComposeFile, Volume } from './specification.js'
 
@@ -28,13 +27,7 @@ export function withFailoverLabels<File extends ComposeFile>(file: File): File {
   const volumes = Object.entries(file.volumes ?? {})
   const leftOut = volumes.flatMap(([name, volume]) => (isLeftOut(name, volume) ? name : []))
   if (mode === undefined || mode === 'off') return file
-  const labelled = withServiceLabels(file, (service) => {
-    const targets = listMounts(file, service).flatMap(({ type, source = '', target = '' }) =>
-      type === 'volume' && leftOut.includes(source) ? cleanPath(target) : [],
-    )
-    const text = JSON.stringify(Object.fromEntries(targets.map((target) => [target, 'off'])))
-    return { [failoverSettings.mode.label]: mode, ...(targets.length > 0 && { [failoverSettings.paths.label]: text }) }
-  })
+  const labelled = withServiceLabels(file, () => ({ [failoverSettings.mode.label]: mode }))
   const counted = volumes.map(([name, volume]) => [name, withCopies(volume, leftOut.includes(name))] as const)
   return { ...labelled, ...(file.volumes && { volumes: Object.fromEntries(counted) }) }
 }
@@ -64,10 +57,10 @@ function isLeftOut(name: string, volume: Volume | null | undefined): boolean {
   return mode === 'off'
 }
 
-/** Nodes refuse the other labels of a standby copy without the number of copies. */
+/** A volume opts out with one copy. The other labels of a standby copy are valid only with the number of copies. */
 function withCopies<Given extends Volume | null | undefined>(volume: Given, isOff: boolean): Given {
   const labels = volume?.labels ?? {}
-  if (CopyLabel.copies in labels || !(CopyLabel.every in labels || CopyLabel.promote in labels)) return volume
+  if (CopyLabel.copies in labels || !(isOff || CopyLabel.every in labels || CopyLabel.promote in labels)) return volume
   return { ...volume, labels: { ...labels, [CopyLabel.copies]: isOff ? '1' : '2' } }
 }
 

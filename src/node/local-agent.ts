@@ -110,7 +110,7 @@ export class LocalAgent implements AgentSide, Disposable {
   readonly answers = new Answers((kind) => {
     const message = `node ${hostname()} cannot answer questions of kind ${kind}: it may need a newer version`
     throw new StatusError('unsupported', message)
-  })
+  }).set(questions.fences, () => this.worker?.listFences() ?? [])
   private readonly images: SwarmImages
   readonly puller: TaskPuller
   readonly proxy: NodeProxy

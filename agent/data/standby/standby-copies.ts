@@ -35,6 +35,7 @@ export interface Incoming {
   afterMs: number
   details: CopyDetails[]
   originals: readonly VolumeMark[]
+  acceptsEmpty?: boolean
 }
 
 /**
@@ -67,14 +68,14 @@ export class StandbyCopies {
 
   async receive(incoming: Incoming, signal: AbortSignal): Promise<void> {
     const { prepared } = this
-    const { roundId, primaryId, details, originals } = incoming
+    const { roundId, primaryId, details, originals, acceptsEmpty } = incoming
     this.prepared = undefined
     if (prepared?.roundId !== roundId) throw unavailable('the round was broken off')
     const { good } = this.record
     const emptied = details.find(
       ({ name, isEmpty }) => isEmpty && good?.volumes.some((old) => old.name === name && !old.isEmpty),
     )
-    if (emptied)
+    if (emptied && !acceptsEmpty)
       throw invalid(
         `volume ${emptied.name} has become empty, so the last good copy stays. Setting the copies to 1 makes a volume of that copy. If the volume is meant to be empty, put a file into it`,
       )
@@ -93,7 +94,9 @@ export class StandbyCopies {
     const replaced = details.flatMap(({ name, replacedMs = [] }) =>
       replacedMs.map((createdMs) => ({ name, createdMs, isEmpty: false })),
     )
-    await this.replaceGood(next, isOlder ? [] : [...details, ...replaced, ...others])
+    // A loss gives a volume a new identity, which keeps its former copy aside. One that drains all day keeps its identity.
+    const present = acceptsEmpty ? details.map((volume) => ({ ...volume, isEmpty: false })) : details
+    await this.replaceGood(next, isOlder ? [] : [...present, ...replaced, ...others])
     if (prepared.canShare) await this.remove(this.spare)
   }
 

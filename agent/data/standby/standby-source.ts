@@ -80,6 +80,8 @@ export class StandbySource {
       const details: CopyDetails[] = []
       for (const { name, createdMs } of before) {
         const isEmpty = await isEmptyFolder(folderIn(moment, name))
+        // An empty directory in place of a disk that is not mounted must not replace the good copy.
+        if (isEmpty) await volumes.contents.checkPresent(name)
         const { size, contentBytes } = await moment.survey(name, signal)
         const sample = { atMs: moment.timeMs, bytes: isEmpty ? 0 : contentBytes, isEmpty }
         await volumes.contents.measure(name, signal, volumes.createdMsOf(name) === createdMs ? sample : undefined)

@@ -1,19 +1,19 @@
 import { messageOf } from '#base/errors.js'
-import { asksForAutoPromotion } from '#model/data/auto-promotion.js'
-import { localVolumesOf } from '#model/data/local-volumes.js'
+import { asFencedTask, failoverOf } from '#model/data/failover.js'
 import { describeUnasked, findNewerCopies } from '#model/data/volume-copy.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import type { PlannedPromotion } from '#model/data/volume-move.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { diskObstacleOf, NodeState } from '#model/node.js'
 import { isRebooting, rebootGraceMs } from '#model/hosts/reboot.js'
-import { isPlaced, type Task } from '#model/task.js'
-import { TaskState } from '#model/task-state.js'
+import type { Service } from '#model/service.js'
+import { isPlaced } from '#model/task.js'
 import { findTrouble, nextEvacuationStep, startEvacuation } from './evacuations.js'
 import { slotHasTask, groupsOn, groupWith } from './groups.js'
 import { hasGivenUpLastPass } from './interrupted-failovers.js'
 import { checkAutomaticPromotion, confirmStandbyPromotion, isPrimaryLost, switchToStandby } from './promotions.js'
 import type { StepDeps } from './steps.js'
+import { findFailoverObstacle, findManualCause, hasAutoLabels, listWriters } from '../rules/failover-policy.js'
 import { explainWaitForHost, hasLastCopy } from '../rules/orderly-stops.js'
 import { stoppedAfterMs } from '../../orchestrator/cut-off-tasks.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
@@ -160,30 +160,27 @@ function isInOutage(tx: ReadTx, standby: VolumeStandby, nowMs: number): boolean 
 
 /** How long an outage has to last. Infinite if nobody asks for the promotion, or a task may still be writing. */
 function failoverAfterMs(tx: ReadTx, standby: VolumeStandby, nowMs: number): number {
-  const { primaryId, volumes, last } = standby
+  const { primaryId, volumes } = standby
   const { slots } = groupWith(groupsOn(tx, primaryId), volumes)
+  const asks = ({ spec }: Service): boolean => hasAutoLabels(spec) || failoverOf(spec) === 'auto'
   // Without a task that waits, the promotion would lose data for nothing.
-  if (!slots.some(({ service, slot }) => asksForAutoPromotion(service.spec.task) && slotHasTask(tx, service.id, slot)))
-    return Infinity
+  const isAwaited = slots.some(({ service, slot }) => asks(service) && slotHasTask(tx, service.id, slot))
+  if (!isAwaited || findManualCause(tx, primaryId, slots)) return Infinity
   // A node that is ready stops its tasks when it is told to. One that flaps may be gone again in a moment.
   const trouble = findTrouble(tx, standby, nowMs)
   if (trouble !== undefined) return trouble === 'flapping' ? 0 : diskGraceMs
-  const tasks = tx
-    .tasksByNode(primaryId)
-    .filter((task) => localVolumesOf(task).some(({ name }) => volumes.includes(name)))
-  if (tasks.some(isPlaced) || explainWaitForHost(tx, standby) !== undefined) return Infinity
+  const writers = listWriters(tx, standby)
+  if (writers.some(isPlaced) || explainWaitForHost(tx, standby) !== undefined) return Infinity
   // The containers have stopped. "skep node reboot" leaves volumes where they are, unless their host stays away.
   if (hasLastCopy(tx, standby)) return isRebooting(tx.get('node', primaryId)) ? rebootGraceMs : 0
-  // The managers also give up tasks that never stop by themselves: after a day, and with their node.
-  const isGivenUp = ({ status }: Task): boolean =>
-    status.state === TaskState.orphaned && status.timestampMs >= (last?.momentMs ?? 0)
-  const specs = [...tasks.filter(isGivenUp).map(({ spec }) => spec), ...slots.map(({ service }) => service.spec.task)]
-  const stoppedMs = Math.max(...specs.map((spec) => stoppedAfterMs({ spec }) ?? Infinity))
+  if (findFailoverObstacle(tx, standby, slots)?.kind === 'unfenced') return Infinity
+  const tasks = [...writers, ...slots.map(({ service }) => asFencedTask(service.spec))]
+  const stoppedMs = Math.max(...tasks.map((task) => stoppedAfterMs(task) ?? Infinity))
   // The failed move has seen the tasks stop, and the node may be back before the usual time is over.
   return stoppedMs < Infinity && hasGivenUpLastPass(tx, standby) ? 0 : stoppedMs
 }
 
-/** The loop behind the label `skep.promote=auto`. Start it while leading. */
+/** The loop behind `x-failover: true` and the label `skep.promote=auto`. Start it while leading. */
 export function failoverLoop(deps: FailoverDeps): StoreLoop {
   return new StoreLoop(deps, FailoverLoop)
 }

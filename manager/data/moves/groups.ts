@@ -121,7 +121,7 @@ export function involves({ sourceId, targetId }: VolumeMove, nodeId: string): bo
   return sourceId === nodeId || targetId === nodeId
 }
 
-function joinGroups(groups: readonly VolumeGroup[]): VolumeGroup {
+export function joinGroups(groups: readonly VolumeGroup[]): VolumeGroup {
   const companions = groups.flatMap((group) => group.companions ?? [])
   return {
     ...(companions.length > 0 && { companions }),

@@ -1,3 +1,4 @@
+import { asFencedTask } from '#model/data/failover.js'
 import { isBeforeSwitch, type VolumeMove } from '#model/data/volume-move.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
 import { NodeState, type Node } from '#model/node.js'
@@ -20,7 +21,7 @@ export function outlastsOutage(tx: ReadTx, move: VolumeMove, nowMs: number): boo
   // A node's record changes when it is found down. An earlier leader with another clock may have written it.
   const downForMs = Math.abs(nowMs - source.meta.updatedAtMs)
   const { slots } = groupWith(groupsOn(tx, source.id), move.volumes)
-  return slots.some(({ service }) => downForMs < (stoppedAfterMs({ spec: service.spec.task }) ?? 0))
+  return slots.some(({ service }) => downForMs < (stoppedAfterMs(asFencedTask(service.spec)) ?? 0))
 }
 
 /** Whether the primary's current outage has ended a failover whose last pass is too long. Another move would fail too. */

@@ -165,6 +165,10 @@ export function checkAutomaticPromotion(tx: ReadTx, standbyId: string, nowMs: nu
     throw conflict(
       `the standby copy of ${volumes.join(', ')} had been overdue for more than an hour when ${sourceName} went down. Bring that node back, or accept the loss of the later writes with "skep volume promote ${volumes[0]}"`,
     )
+  if (standby.last?.isFarBehind && !hasLastCopy(tx, standby))
+    throw conflict(
+      `the standby copy of ${volumes.join(', ')} was far behind when ${sourceName} failed. Bring that node back, or accept the loss of the later writes with "skep volume promote ${volumes[0]}"`,
+    )
   if (standby.last?.isBeforeRestore)
     throw conflict(
       `the standby copy of ${volumes.join(', ')} has the data that a restore has replaced. Bring ${sourceName} back, or use a backup with ${commandToRestoreElsewhere(volumes[0] ?? '')}`,

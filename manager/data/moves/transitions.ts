@@ -227,9 +227,12 @@ function relocateRecords(tx: WriteTx, volumes: string[], fromId: string, nodeId:
       const data = record.data && { data: { ...record.data, hasVanished: false } }
       if (record.nodeId === fromId) tx.update('volumeLocation', { ...record, ...data, nodeId, nodeName, kind: 'local' })
     }
+  const stays = (volume: string): boolean =>
+    tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity).some((record) => record.nodeId === fromId)
   for (const volume of volumes)
+    // The other volumes of a stack keep their copy.
     for (const standby of tx.standbysOfVolume(volume))
-      if (standby.primaryId === fromId)
+      if (standby.primaryId === fromId && !standby.volumes.some(stays))
         tx.update('volumeStandby', { ...standby, primaryId: nodeId, primaryName: nodeName })
 }
 

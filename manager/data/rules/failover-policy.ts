@@ -5,6 +5,7 @@ import { localVolumesOf } from '#model/data/local-volumes.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { runsAtLeast } from '#model/release.js'
 import type { Service, ServiceSpec } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
 import { isFenced, refusesFence, stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { failoverSince } from '#model/settings/failover-settings.js'
 import { TaskState } from '#model/task-state.js'
@@ -41,7 +42,8 @@ export function hasAutoLabels({ task }: ServiceSpec): boolean {
 /** Whether `x-failover: true` holds for the volumes of these slots, whatever the swarm is like. */
 export function asksForFences(users: Users): boolean {
   const specs = users.map(({ service }) => service.spec)
-  const isOverruled = ({ task }: ServiceSpec): boolean => asksForManualPromotion(task) || refusesFence(task)
+  const isOverruled = (spec: ServiceSpec): boolean =>
+    asksForManualPromotion(spec.task) || refusesFence(spec.task) || Boolean(clusterOf(spec))
   return (
     specs.some((spec) => failoverOf(spec) === 'auto' && listFailoverMounts(spec).length > 0) && !specs.some(isOverruled)
   )

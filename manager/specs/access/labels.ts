@@ -33,7 +33,6 @@ export const settingRules: Readonly<Record<string, Rule<string>>> = {
   'skep.copy-every': open,
   'skep.dns.starting-tasks': open,
   'skep.failover': checkedAbove,
-  'skep.failover.paths': open,
   'skep.follow': open,
   'skep.http': (text, context) => routesRule(httpRoutesOf({ [httpLabel]: text }), context),
   'skep.http.expect-errors': open,

@@ -1,4 +1,6 @@
-import { copyEveryMsOf, mountsWithCopies } from '#model/data/copy-labels.js'
+import type { MountSpec } from '#model/containers/container-spec.js'
+import { copyEveryMsOf, CopyLabel, defaultCopyEveryMs, mountsWithCopies } from '#model/data/copy-labels.js'
+import { failoverEveryMs, listFailoverMounts } from '#model/data/failover.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
@@ -9,11 +11,12 @@ import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 import { involves, groupsOn, groupWith, isNameInUse, type VolumeGroup } from '../../data/moves/groups.js'
 import { MovePlanner } from '../../data/moves/plan.js'
+import { findFailoverOwner, joinByStack } from '../../data/moves/stack-standbys.js'
 import { volumeOfMount } from '../../data/rules/backup-plans.js'
 import { findRejoinedNode } from '../../data/rules/home-advice.js'
 import { VolumeHomes } from '../../data/rules/volume-homes.js'
 
-/** Volumes of one node for which a label asks for a standby copy, with those that their tasks use beside them. */
+/** Volumes of one node that are to have a standby copy, with those that their tasks or their stack use beside them. */
 export interface WantedStandby {
   primaryId: NodeId
   primaryName: string
@@ -23,45 +26,80 @@ export interface WantedStandby {
   problem: string
 }
 
-/** `services` are those whose mounts ask for copies. If the labels of a group differ, the shortest time counts. */
+/** A label's or `x-failover`'s request for the copy of one volume. */
+interface Request {
+  volume: string
+  everyMs: number
+  /** `default` is the time that `skep.copies` has by itself. */
+  source: 'label' | 'default' | 'failover'
+}
+
+/** Whether a mount of the service asks for a standby copy, by its labels or by `x-failover`. */
+export function asksForCopies({ spec }: Service): boolean {
+  return mountsWithCopies(spec.task).length > 0 || listFailoverMounts(spec).length > 0
+}
+
+/** `services` are those that ask for copies. */
 export function listWanted(tx: ReadTx, services: readonly Service[]): WantedStandby[] {
-  const asked = new Map<NodeId, { name: string; volumes: Map<string, number> }>()
-  const ask = (nodeId: NodeId, name: string, volume: string, everyMs: number): void => {
-    const entry = asked.get(nodeId) ?? { name, volumes: new Map<string, number>() }
-    asked.set(nodeId, entry)
-    entry.volumes.set(volume, Math.min(everyMs, entry.volumes.get(volume) ?? Infinity))
-  }
-  const byId = new Map(services.map((service) => [service.id, service]))
-  for (const { serviceId, slot, volume, nodeId, nodeName: name } of byId.size > 0 ? tx.list('volumeLocation') : []) {
-    const service = byId.get(serviceId)
-    for (const mount of service ? mountsWithCopies(service.spec.task) : [])
-      if (service && volumeOfMount(service, mount, slot)?.name === volume)
-        ask(nodeId, name, volume, copyEveryMsOf(mount.volume?.labels) ?? Infinity)
-  }
-  for (const node of tx.list('node'))
-    for (const { name, everyMs } of node.description?.copied?.volumes ?? [])
-      if (!isLeftBehind(tx, node, name)) ask(node.id, nodeName(node), name, everyMs)
-  return [...asked].flatMap(([primaryId, { name, volumes }]) => {
+  return [...listRequests(tx, services)].flatMap(([primaryId, { name, requests: all }]) => {
     const node = tx.get('node', primaryId)
-    const groups = groupsOn(tx, primaryId)
-    const wanted = new Map<string, WantedStandby>()
-    for (const [volume, everyMs] of volumes) {
-      const group = groupWith(groups, [volume])
-      const key = group.volumes.join()
-      wanted.set(key, {
+    const onNode = groupsOn(tx, primaryId)
+    const groupOf = (volume: string): VolumeGroup => groupWith(onNode, [volume])
+    const requests = all.filter((one) => one.source !== 'failover' || findFailoverOwner(groupOf(one.volume)))
+    const groups = new Map(requests.map(({ volume }) => groupOf(volume)).map((group) => [group.volumes.join(), group]))
+    return joinByStack(tx, primaryId, [...groups.values()]).map((group): WantedStandby => {
+      const own = requests.filter(({ volume }) => group.volumes.includes(volume))
+      return {
         primaryId,
         primaryName: node ? nodeName(node) : name,
         group,
-        everyMs: Math.min(everyMs, wanted.get(key)?.everyMs ?? Infinity),
-        problem: node ? findProblem(tx, node, volume) : '',
-      })
-    }
-    return [...wanted.values()]
+        everyMs: chooseEveryMs(own),
+        problem: (node && own.map(({ volume }) => findProblem(tx, node, volume)).find(Boolean)) ?? '',
+      }
+    })
   })
 }
 
+/** The shortest time counts, but a label overrules `x-failover`. */
+function chooseEveryMs(requests: readonly Request[]): number {
+  const ofLabels = requests.filter(({ source }) => source === 'label')
+  const isOverruled = ofLabels.length > 0 && requests.some(({ source }) => source === 'failover')
+  return Math.min(...(isOverruled ? ofLabels : requests).map(({ everyMs }) => everyMs))
+}
+
+function listRequests(tx: ReadTx, services: readonly Service[]): Map<NodeId, { name: string; requests: Request[] }> {
+  const byNode = new Map<NodeId, { name: string; requests: Request[] }>()
+  const add = (nodeId: NodeId, name: string, request: Request): void => {
+    const entry = byNode.get(nodeId) ?? { name, requests: [] }
+    byNode.set(nodeId, entry)
+    entry.requests.push(request)
+  }
+  const byId = new Map(services.map((service) => [service.id, service]))
+  for (const { serviceId, slot, volume, kind, nodeId, nodeName: name } of byId.size > 0
+    ? tx.list('volumeLocation')
+    : []) {
+    const service = byId.get(serviceId)
+    if (!service) continue
+    const isOfVolume = (mount: MountSpec): boolean => volumeOfMount(service, mount, slot)?.name === volume
+    for (const { labels = {} } of mountsWithCopies(service.spec.task)
+      .filter(isOfVolume)
+      .map((mount) => ({ ...mount.volume }))) {
+      const source = CopyLabel.every in labels ? 'label' : 'default'
+      add(nodeId, name, { volume, everyMs: copyEveryMsOf(labels) ?? Infinity, source })
+    }
+    // A volume that turns out to be a network share outlives its node anyway.
+    if (kind !== 'mounted' && listFailoverMounts(service.spec).some(isOfVolume))
+      add(nodeId, name, { volume, everyMs: failoverEveryMs, source: 'failover' })
+  }
+  for (const node of tx.list('node'))
+    for (const { name: volume, everyMs } of node.description?.copied?.volumes ?? [])
+      if (!isLeftBehind(tx, node, volume))
+        add(node.id, nodeName(node), { volume, everyMs, source: everyMs === defaultCopyEveryMs ? 'default' : 'label' })
+  return byNode
+}
+
 /** The location on another node, if services use the volume of this name there and not on this node. */
-function findOtherHome(tx: ReadTx, nodeId: string, volume: string): VolumeLocation | undefined {
+export function findOtherHome(tx: ReadTx, nodeId: string, volume: string): VolumeLocation | undefined {
   const records = tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
   if (records.some((record) => record.nodeId === nodeId)) return undefined
   return records.find(({ serviceId }) => tx.get('service', serviceId))

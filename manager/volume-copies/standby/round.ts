@@ -9,8 +9,11 @@ import type { NodeId } from '#model/ids.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import { findOtherHome } from './plan.js'
 import { changeStandby, clearOverrun } from './records.js'
 import type { WriteTx } from '../../store/store.js'
+import { groupsOn, groupWith } from '../../data/moves/groups.js'
+import { findFailoverOwner } from '../../data/moves/stack-standbys.js'
 import type { StepDeps } from '../../data/moves/steps.js'
 import { listCopyStamps } from '../../data/rules/copy-stamps.js'
 import { lastCopyIdOf } from '../../data/rules/orderly-stops.js'
@@ -82,7 +85,16 @@ export class StandbyRound {
       momentMs = Math.floor(momentMs + afterMs)
       if (this.hasOtherCopies()) originals = (await this.inspectPrimary(prepared.stamps)).originals ?? []
       const { details } = captured
-      received = await this.runStep(targetId, { step: 'receive', roundId, primaryId, afterMs, details, originals })
+      const leave = this.isOfStack() && { acceptsEmpty: true }
+      received = await this.runStep(targetId, {
+        step: 'receive',
+        roundId,
+        primaryId,
+        afterMs,
+        details,
+        originals,
+        ...leave,
+      })
     } catch (thrown) {
       if (errorCodeOf(thrown) === 'pause-limit') await this.recordOverrun(thrown)
       throw thrown
@@ -162,16 +174,31 @@ export class StandbyRound {
     })
   }
 
+  /** Whether `x-failover` copies several volumes together. */
+  private isOfStack(): boolean {
+    const { primaryId, volumes } = this.record
+    const view = this.deps.store.view()
+    return volumes.length > 1 && findFailoverOwner(groupWith(groupsOn(view, primaryId), volumes)) !== undefined
+  }
+
   /** Whether this round ends copies that it does not replace. Only they need an inspection, which walks the volumes. */
   private hasOtherCopies(): boolean {
     const { holderIds, targetId, volumes, last } = this.record
     return holderIds.some((id) => id !== targetId) || (last?.volumes ?? []).some((name) => !volumes.includes(name))
   }
 
-  private inspectPrimary(held?: readonly CopyStamp[]): Promise<StandbyReport> {
+  /** With the originals of the volumes that have moved to another node without the others. */
+  private async inspectPrimary(held?: readonly CopyStamp[]): Promise<StandbyReport> {
     const { primaryId, volumes, last } = this.record
     const names = [...new Set([...volumes, ...(last?.volumes ?? [])])]
-    return this.runStep(primaryId, { step: 'inspect', volumes: names, stamps: this.addKnownStamps(held) })
+    const report = await this.runStep(primaryId, { step: 'inspect', volumes: names, stamps: this.addKnownStamps(held) })
+    const originals = [...(report.originals ?? [])]
+    for (const name of names) {
+      const homeId = findOtherHome(this.deps.store.view(), primaryId, name)?.nodeId
+      if (homeId === undefined || this.deps.store.view().get('node', homeId)?.status.state !== NodeState.ready) continue
+      originals.push(...((await this.runStep(homeId, { step: 'inspect', volumes: [name] })).originals ?? []))
+    }
+    return { ...report, originals }
   }
 
   /** The store may have gone back together with the primary, and a copy of an older release has no stamps. */

@@ -1,12 +1,11 @@
 import { kindOf, messageOf } from '#base/errors.js'
-import { mountsWithCopies } from '#model/data/copy-labels.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import { parseStamp } from '#model/data/volume-stamp.js'
 import { copyOverdueAtMs, type VolumeStandby } from '#model/data/volume-standby.js'
 import { NodeState } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { listWanted, type WantedStandby } from './plan.js'
+import { asksForCopies, listWanted, type WantedStandby } from './plan.js'
 import { changeStandby, forgetRemovedNodes, recordUnwanted, recordWanted } from './records.js'
 import { errorFields, StandbyRound, StepError, textLengthMax, workKeyOf, type RoundDeps } from './round.js'
 import { batch } from '../../store/batch.js'
@@ -16,6 +15,7 @@ import type { ReadTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { groupsOn, groupWith } from '../../data/moves/groups.js'
 import { sendImages } from '../../data/moves/images.js'
+import { listLeavingSlots } from '../../data/moves/stack-standbys.js'
 import { isPausing } from '../../data/rules/moving-volumes.js'
 import { isLastCopyDue } from '../../data/rules/orderly-stops.js'
 
@@ -91,7 +91,7 @@ class StandbyLoop implements LoopHandler {
   reset(tx: ReadTx): void {
     this.serviceIds.clear()
     this.nodeIds.clear()
-    for (const { id, spec } of tx.list('service')) if (mountsWithCopies(spec.task).length > 0) this.serviceIds.add(id)
+    for (const service of tx.list('service')) if (asksForCopies(service)) this.serviceIds.add(service.id)
     for (const { id, description } of tx.list('node')) if (description?.copied) this.nodeIds.add(id)
     this.plannedAtMs = -Infinity
   }
@@ -99,8 +99,8 @@ class StandbyLoop implements LoopHandler {
   observe(change: StoreChange): void {
     const isThere = change.action !== 'remove'
     if (change.table === 'service') {
-      const { id, spec } = change.object
-      if (isThere && mountsWithCopies(spec.task).length > 0) this.serviceIds.add(id)
+      const { id } = change.object
+      if (isThere && asksForCopies(change.object)) this.serviceIds.add(id)
       else this.serviceIds.delete(id)
     } else if (change.table === 'node') {
       if (isThere && change.object.description?.copied) this.nodeIds.add(change.object.id)
@@ -257,7 +257,8 @@ class StandbyLoop implements LoopHandler {
     const { primaryId, targetId, volumes } = record
     const { deps } = this
     const view = deps.store.view()
-    await sendImages(view, groupWith(groupsOn(view, primaryId), volumes).slots, {
+    const group = groupWith(groupsOn(view, primaryId), volumes)
+    await sendImages(view, listLeavingSlots(view, group, primaryId, targetId), {
       allow: (id) => deps.allowImage(targetId, id),
       ask: (image) => ask(deps, targetId, questions.moveImage, image, signal),
     })

@@ -41,7 +41,7 @@ export function volumeMoveRoutes({ swarm, standbys }: Pick<ApiDeps, 'swarm' | 's
       const planned = await swarm.control().planPromotion(request)
       const standby = standbys
         .list()
-        .find(({ primary, volumes }) => primary.id === planned.sourceId && volumes.includes(request.volume))
+        .find(({ primary, volumes }) => primary.id === planned.sourceId && volumes.includes(planned.volumes[0] ?? ''))
       exchange.json(200, {
         ...encodePromotionPlan(planned),
         ...(standby?.isBeforeRestore && { IsBeforeRestore: true }),

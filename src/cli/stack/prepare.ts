@@ -12,6 +12,7 @@ import { withEmptyEntrypoints } from './defaults.js'
 import { keepEquivalents } from './equivalents.js'
 import { dropIgnoredByDocker } from './ignored-by-docker.js'
 import { ignoredOptions } from './ignored.js'
+import { labelImplicitVolumes } from './implicit-volume-labels.js'
 import { impliedNames } from './implied-names.js'
 import type { StackFile } from './load.js'
 import { Mistakes } from './mistakes.js'
@@ -146,6 +147,8 @@ export async function prepareStack(
     for (const data of [objects.secrets, objects.configs]) allowEmptyData(data)
     await removeAddedCr(context, stack, file, objects)
   }
+  for (const warning of labelImplicitVolumes(stack, file, targets, options.hasDefaults ?? false))
+    context.stderr.write(`warning: ${warning}\n`)
   for (const target of targets) keepUnwritten(context, target)
   await warnOfPendingPorts(context, specs)
   const unnamed = new Set(

@@ -14,7 +14,7 @@ export const CopyLabel = {
 
 export const copyEveryMinMs = 1_000
 export const copyEveryMaxMs = 7 * 24 * 3600_000
-const defaultEvery = '1m'
+export const defaultCopyEveryMs = 60_000
 
 /** True for a misspelt one too, so that it is refused instead of ignored. */
 export function isCopyLabel(key: string): boolean {
@@ -44,11 +44,11 @@ function readCopyLabels(labels: Labels): number | undefined {
   const known: string[] = Object.values(CopyLabel)
   const unknown = keys.find((key) => !known.includes(key))
   if (unknown !== undefined) throw invalid(`unknown label ${unknown}: use ${known.join(', ')}`)
-  const { [CopyLabel.copies]: text, [CopyLabel.every]: every = defaultEvery } = labels
+  const { [CopyLabel.copies]: text, [CopyLabel.every]: every } = labels
   if (text === undefined) throw invalid(`${keys[0]} needs --copies 2 (label ${CopyLabel.copies}=2)`)
   const copies = parseCopies(text)
   parseStandbyPromotion(labels[CopyLabel.promote] ?? 'manual')
-  const everyMs = parseCopyEveryMs(every)
+  const everyMs = every === undefined ? defaultCopyEveryMs : parseCopyEveryMs(every)
   return copies === 2 ? everyMs : undefined
 }
 

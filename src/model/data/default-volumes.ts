@@ -40,13 +40,15 @@ export function formerVolumeName(service: string, target: string): string {
   return `${service}${cleanPath(target)}`.replaceAll(/[^\w.-]/g, '-')
 }
 
-export function isDefaultVolume(service: string, { type, source, target }: MountSpec): boolean {
+type NamedMount = Pick<MountSpec, 'type' | 'source' | 'target'>
+
+export function isDefaultVolume(service: string, { type, source, target }: NamedMount): boolean {
   if (type !== 'volume' || !source.startsWith(`${service}.`)) return false
   return [eachSlot, undefined].some((slot) => source === defaultVolumeName(service, target, slot))
 }
 
 /** Whether this or an earlier release would give the volume its name. */
-export function hasGivenName(service: string, mount: MountSpec): boolean {
+export function hasGivenName(service: string, mount: NamedMount): boolean {
   return isDefaultVolume(service, mount) || mount.source === formerVolumeName(service, mount.target)
 }
 

@@ -5,11 +5,12 @@
 import type { MountSpec } from '../containers/container-spec.js'
 import type { ServiceSpec } from '../service.js'
 import { clusterOf } from '../services/service-cluster.js'
+import { stopOnDisconnectLabel } from '../services/stop-on-disconnect.js'
 import { failoverSettings } from '../settings/failover-settings.js'
 import { valueOf } from '../settings/setting.js'
+import type { Task } from '../task.js'
 import { CopyLabel } from './copy-labels.js'
 import { localVolumeMounts } from './local-volumes.js'
-import { cleanPath } from './task-data.js'
 import { volumePolicyOf } from './volume-policy.js'
 
 export type FailoverMode = 'auto' | 'manual'
@@ -32,15 +33,25 @@ export function followsCopies(spec: ServiceSpec): boolean {
 }
 
 /** Whether the file leaves the volume without a standby copy. */
-export function isOptedOut({ labels }: Pick<ServiceSpec, 'labels'>, { target, volume }: MountSpec): boolean {
-  const copies = volume?.labels[CopyLabel.copies]
-  return copies === undefined
-    ? valueOf(failoverSettings.paths, labels)?.has(cleanPath(target)) === true
-    : copies === '1'
-}
+export const isOptedOut = ({ volume }: MountSpec): boolean => volume?.labels[CopyLabel.copies] === '1'
 
 /** The mounts whose volumes get a standby copy because of `x-failover`. */
 export function listFailoverMounts(spec: ServiceSpec): MountSpec[] {
   if (failoverOf(spec) === undefined || !followsCopies(spec)) return []
-  return localVolumeMounts(spec.task).filter((mount) => !isOptedOut(spec, mount))
+  return localVolumeMounts(spec.task).filter((mount) => !isOptedOut(mount))
+}
+
+/** How much older than the node's last writes a copy may be that `x-failover` promotes unasked. */
+export function behindMaxMs(everyMs: number): number {
+  return Math.max(120_000, 3 * everyMs)
+}
+
+/** The next task of the service, with the fence that `x-failover: true` gives it. */
+export function asFencedTask(spec: ServiceSpec): Pick<Task, 'spec' | 'fence'> {
+  return { spec: spec.task, ...(takesFence(spec) && { fence: { version: 0, isConfirmed: true } }) }
+}
+
+/** Whether `x-failover` may fence the service's tasks. Their own label overrules it. */
+export function takesFence(spec: Pick<ServiceSpec, 'labels' | 'task'>): boolean {
+  return failoverOf(spec) === 'auto' && spec.task.container?.labels[stopOnDisconnectLabel] === undefined
 }

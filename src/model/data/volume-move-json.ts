@@ -66,6 +66,8 @@ export interface PromotionPlanJson
   HasFailedDisk?: boolean
   /** Set if the copy has the data that a restore or a rollback has replaced. */
   IsBeforeRestore?: boolean
+  /** Set if the request has named a stack: all of its copies that are to be promoted, with this one first. */
+  OfStack?: { Volume: string; From: string }[]
 }
 
 /** The answer about one move. */
@@ -156,6 +158,9 @@ export function encodePromotionPlan(plan: PlannedPromotion): PromotionPlanJson {
     LostSeconds: plan.isLossless ? 0 : Math.ceil(plan.lostMs / 1000),
     LostSecondsIfOff: plan.isLossless ? 0 : Math.ceil((plan.lostMs - plan.downForMs) / 1000),
     ...(plan.isLossless && { IsLossless: true }),
+    ...(plan.ofStack && {
+      OfStack: plan.ofStack.copies.map(({ volume, source = '' }) => ({ Volume: volume, From: source })),
+    }),
     ...(plan.hasVanished && { HasVanished: true }),
     ...(plan.hasFailedDisk && { HasFailedDisk: true }),
   }

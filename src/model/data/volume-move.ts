@@ -91,6 +91,8 @@ export interface PlannedPromotion
   hasVanished?: boolean
   /** Set if the source is not down, but its disk refuses writes. */
   hasFailedDisk?: boolean
+  /** Set if the request has named a stack: all of its copies that are to be promoted, with this one first. */
+  ofStack?: { copies: PromotionRequest[] }
 }
 
 /** A move as far as the store can tell. Only the nodes know about room and rsync. */

@@ -40,6 +40,8 @@ export type StandbyStep = { standbyId: string } & (
       afterMs: number
       details: unknown
       originals: VolumeMark[]
+      /** A volume that has become empty must not hold up the others. Older nodes ignore it. */
+      acceptsEmpty?: boolean
     }
   | /** Primary: removes the moment. */ { step: 'release'; roundId: string }
   | /** Primary: removes the local copy that it keeps between rounds. */ { step: 'forget' }

@@ -133,7 +133,7 @@ const ofRound = { standbyId: text, roundId: text }
 export const standbyStep = variants<StandbyStep, 'step'>('step', {
   prepare: ofRound,
   capture: { ...ofRound, volumes: texts, targetId: text, stamps },
-  receive: { ...ofRound, primaryId: text, afterMs: fraction, details: unread, originals },
+  receive: { ...ofRound, primaryId: text, afterMs: fraction, details: unread, originals, acceptsEmpty: maybe(flag) },
   release: ofRound,
   forget: { standbyId: text },
   inspect: { standbyId: text, volumes: texts, stamps },

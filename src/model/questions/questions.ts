@@ -8,6 +8,7 @@ import type { DigestComparison, ImageQuery, TagReading } from '../images/followe
 import type { KeepImageRequest } from '../images/pinned-image.js'
 import type { LoginCheck } from '../images/registry-login.js'
 import { portQuery, portReply } from '../monitoring/site.js'
+import { failoverSince } from '../settings/failover-settings.js'
 import type { HeldStackVolume } from '../stacks/project-paths.js'
 import type { BuildLogPart } from '../stacks/source-build.js'
 import type { VolumeRemoval, VolumeRemovalOrder } from '../stacks/stack.js'
@@ -76,6 +77,14 @@ export const questions = {
       }),
     ),
     answer: json(listOf(host.heldClaim), 256 * 1024),
+  }),
+  /** The fences that the node has stored and enforces: see `TaskFence`. */
+  fences: once({
+    kind: 'fences',
+    since: failoverSince,
+    timeoutMs: 10_000,
+    body: nothing,
+    answer: json(listOf(complete<{ taskId: string; version: number }>({ taskId: text, version: count })), 1024 * 1024),
   }),
   /** Has the node open a tunnel to the manager with this id. */
   tunnel: once({ kind: 'tunnel', body: plainText, answer: nothing }),

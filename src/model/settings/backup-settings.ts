@@ -20,7 +20,7 @@ function parseOff(text: string, label: string): string {
   return text
 }
 
-export function parsePaths(text: string, label: string, parseValue: typeof parseOff): Map<string, string> {
+function parsePaths(text: string, label: string, parseValue: typeof parseOff): Map<string, string> {
   const refusal = invalid(
     `the label ${label} must be a JSON object with paths in the container, as in {"/media":"off"}`,
   )

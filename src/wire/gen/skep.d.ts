@@ -29786,6 +29786,9 @@ export namespace skep {
             /** PlannedPromotion isLossless. */
             isLossless?: (boolean|null);
 
+            /** PlannedPromotion ofStack. */
+            ofStack?: (skep.v1.StackCopies.$Properties|null);
+
             /**
              * Creates a new PlannedPromotion instance using the specified properties.
              * @param [properties] Properties to set
@@ -29857,12 +29860,80 @@ export namespace skep {
                 /** PlannedPromotion isLossless */
                 isLossless?: (boolean|null);
 
+                /** PlannedPromotion ofStack */
+                ofStack?: (skep.v1.StackCopies.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a PlannedPromotion. */
             type $Shape = skep.v1.PlannedPromotion.$Properties;
+        }
+
+        /**
+         * Properties of a StackCopies.
+         * @deprecated Use skep.v1.StackCopies.$Properties instead.
+         */
+        interface IStackCopies extends skep.v1.StackCopies.$Properties {
+        }
+
+        /** Represents a StackCopies. */
+        class StackCopies {
+
+            /**
+             * Constructs a new StackCopies.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackCopies.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackCopies copies. */
+            copies: skep.v1.PromotionRequest.$Properties[];
+
+            /**
+             * Creates a new StackCopies instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackCopies instance
+             */
+            static create(properties: skep.v1.StackCopies.$Shape): skep.v1.StackCopies & skep.v1.StackCopies.$Shape;
+            static create(properties?: skep.v1.StackCopies.$Properties): skep.v1.StackCopies;
+
+            /**
+             * Encodes the specified StackCopies message. Does not implicitly {@link skep.v1.StackCopies.verify|verify} messages.
+             * @param message StackCopies message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackCopies.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackCopies message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackCopies & skep.v1.StackCopies.$Shape} StackCopies
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackCopies & skep.v1.StackCopies.$Shape;
+        }
+
+        namespace StackCopies {
+
+            /** Properties of a StackCopies. */
+            interface $Properties {
+
+                /** StackCopies copies */
+                copies?: (skep.v1.PromotionRequest.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackCopies. */
+            type $Shape = skep.v1.StackCopies.$Properties;
         }
 
         /**

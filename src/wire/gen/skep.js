@@ -46235,6 +46235,7 @@ export const skep = $root.skep = (() => {
             PlannedPromotion.prototype.hasVanished = null;
             PlannedPromotion.prototype.hasFailedDisk = null;
             PlannedPromotion.prototype.isLossless = null;
+            PlannedPromotion.prototype.ofStack = null;
 
             let $oneOfFields;
 
@@ -46293,6 +46294,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(88).bool(message.hasVanished);
                 if (message.hasFailedDisk != null)
                     writer.uint32(96).bool(message.hasFailedDisk);
+                if (message.ofStack != null)
+                    $root.skep.v1.StackCopies.encode(message.ofStack, writer.uint32(162).fork(), _depth + 1).ldelim();
                 if (message.isLossless != null)
                     writer.uint32(336).bool(message.isLossless);
                 if (message.$unknowns != null)
@@ -46437,6 +46440,12 @@ export const skep = $root.skep = (() => {
                             message._isLossless = "isLossless";
                             continue;
                         }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            message.ofStack = $root.skep.v1.StackCopies.decode(reader, reader.size(), $undefined, _depth + 1, message.ofStack);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -46455,6 +46464,93 @@ export const skep = $root.skep = (() => {
             };
 
             return PlannedPromotion;
+        })();
+
+        v1.StackCopies = (function() {
+
+            const StackCopies = function (properties) {
+                this.copies = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StackCopies.prototype.copies = $util.emptyArray;
+
+            StackCopies.create = function(properties) {
+                return new StackCopies(properties);
+            };
+
+            StackCopies.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.copies != null && message.copies.length)
+                    for (let i = 0; i < message.copies.length; ++i)
+                        $root.skep.v1.PromotionRequest.encode(message.copies[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StackCopies.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StackCopies();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.copies && message.copies.length))
+                                message.copies = [];
+                            message.copies.push($root.skep.v1.PromotionRequest.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StackCopies;
         })();
 
         v1.TestedBackupPlace = (function() {

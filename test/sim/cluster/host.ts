@@ -378,6 +378,7 @@ export class SimHost {
     return answers
       .set(questions.probeHost, (asked) => answerProbeHost(asked, (ports) => this.probeHost(process, ports), clock))
       .set(questions.taskIdle, ({ taskId }) => this.world.idleMsOf(taskId))
+      .set(questions.fences, () => this.worker?.listFences() ?? [])
       .set(questions.moveImage, () => undefined)
       .set(questions.heldStamps, () => [])
       .set(questions.volumeMove, async (step) => {

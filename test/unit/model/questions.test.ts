@@ -16,6 +16,7 @@ const check = '{"Address":"10.0.0.3","Port":80,"Protocol":"tcp","Result":"answer
 /** A kind, a body and an answer for each question, as its first release has them on the wire. */
 const released: Record<keyof typeof questions, [kind: string, body: string, answer: string]> = {
   clock: ['clock', '', '1700000000000.5'],
+  fences: ['fences', '', '[{"taskId":"t","version":7}]'],
   doctor: [
     'doctor',
     '',

@@ -464,6 +464,7 @@ export const anyTask = record<Task>(
   'isGivenUp',
   'listenedBefore',
   'filesFrom',
+  'fence',
   'stop',
   'hostname',
   'rejection',

@@ -31,7 +31,6 @@ export const sealedSettings: Readonly<Record<string, typeof kept | string>> = {
   'skep.copy-every': 'standby copies',
   'skep.dns.starting-tasks': kept,
   'skep.failover': 'standby copies',
-  'skep.failover.paths': 'standby copies',
   'skep.follow': 'new images of its tag',
   'skep.http': 'routes',
   'skep.http.expect-errors': kept,

@@ -12,12 +12,13 @@ import { escapeInLines } from '../../terminal-text.js'
 
 export const promote = verb({
   name: 'promote',
-  summary: 'Fail over to the standby copy of a volume',
+  summary: 'Fail over to the standby copy of a volume or a stack',
   details: [
     'Use it when the volume is missing, its node is down or its disk has failed. Shows what will be lost and asks for confirmation. Exits with 0 once the stack works again, or waits only for the failover of another volume, and with 1 if it does not work.',
+    'With the name of a stack, it promotes all of its volumes whose node has failed.',
     'If the failed node returns, it stops its tasks and keeps its data as an old copy.',
   ].join('\n'),
-  usage: 'VOLUME',
+  usage: 'VOLUME|STACK',
   minArgs: 1,
   maxArgs: 1,
   flags: {
@@ -26,31 +27,40 @@ export const promote = verb({
     from: flag.string('The node that is down, if several had a volume of that name'),
     plan: flag.bool('Only show what would be lost'),
   },
-  async run({ context, args: [volume = ''], flags }) {
+  async run({ context, args: [name = ''], flags }) {
     const { api, stdout } = context
-    const plan = await api.volumes.moves.planPromotion(volume, flags.from)
-    const copies = await listCopies(context, volume, plan.SourceName)
-    stdout.write(escapeInLines(describePlan(plan)))
-    const others = copies.filter(({ Kind }) => Kind !== 'standby')
-    warnOfNewer(context, findNewerCopies(others, plan.SourceID, Date.parse(plan.AsOf)))
+    const first = await api.volumes.moves.planPromotion(name, flags.from)
+    const promotions = [{ volume: first.OfStack?.[0]?.Volume ?? name, plan: first }]
+    for (const { Volume: volume, From: from } of first.OfStack?.slice(1) ?? [])
+      promotions.push({ volume, plan: await api.volumes.moves.planPromotion(volume, from) })
+    for (const { volume, plan } of promotions) {
+      const copies = await listCopies(context, volume, plan.SourceName)
+      stdout.write(escapeInLines(describePlan(plan)))
+      const others = copies.filter(({ Kind }) => Kind !== 'standby')
+      warnOfNewer(context, findNewerCopies(others, plan.SourceID, Date.parse(plan.AsOf)))
+    }
     if (flags.plan) return
-    if (!flags.force && !(await askYesNo(context, `Fail over to the copy on ${escapeInLines(plan.TargetName)}?`)))
-      throw new ExitError(1, `${volume} was not promoted. Answer "y", or use --force`)
+    const targets = [...new Set(promotions.map(({ plan }) => plan.TargetName))].join(', ')
+    const question = `Fail over to the ${promotions.length > 1 ? 'copies' : 'copy'} on ${escapeInLines(targets)}?`
+    if (!flags.force && !(await askYesNo(context, question)))
+      throw new ExitError(1, `${name} was not promoted. Answer "y", or use --force`)
+    const ids: string[] = []
     // The answer is about this node. The volume may have got another one while the user was thinking.
-    const { ID: id } = await api.volumes.moves.promote(volume, plan.SourceID)
+    for (const { volume, plan } of promotions) ids.push((await api.volumes.moves.promote(volume, plan.SourceID)).ID)
     if (flags.detach) return
-    const [outcome] = await followMoves(
+    const outcomes = await followMoves(
       context,
-      ({ ID }) => ID === id,
+      ({ ID }) => ids.includes(ID),
       stdout,
       'The promotion continues in the background.',
     )
-    if (!outcome)
+    if (outcomes.length < ids.length)
       throw notFound(
-        `the managers no longer know the promotion of ${volume}: "skep service ps" shows where its tasks are`,
+        `the managers no longer know the promotion of ${name}: "skep service ps" shows where its tasks are`,
       )
-    if (!outcome.succeeded) throw new ExitError(1, escapeInLines(outcome.text))
-    stdout.write(escapeInLines(`${outcome.text}\n`))
+    const text = escapeInLines(outcomes.map((outcome) => outcome.text).join('\n'))
+    if (!outcomes.every(({ succeeded }) => succeeded)) throw new ExitError(1, text)
+    stdout.write(`${text}\n`)
   },
 })
 

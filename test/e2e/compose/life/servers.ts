@@ -7,6 +7,7 @@ import { must } from '#base/assert.js'
 import { allWell, powerCut } from '../../../lab/faults.js'
 import type { LabHost } from '../../../lab/lab-host.js'
 import { Lab, type LabNetwork } from '../../../lab/lab.js'
+import { joinSwarm } from '../../../lab/swarm.js'
 import { vpnInterface } from '../../../lab/vpn.js'
 import type { WallClock } from '../../../lab/wall-clock.js'
 import { eventually } from '../../../support/eventually.js'
@@ -41,11 +42,11 @@ export class Servers {
 
   static async create(
     network: LabNetwork,
-    { canAge = false, canBeLost = false, hasSmallDisk = false } = {},
+    { canAge = false, canBeLost = false, hasSmallDisk = false, hosts = 2 } = {},
   ): Promise<Servers> {
     const servers = new Servers(
       await Lab.create({
-        hosts: canBeLost ? 4 : 2,
+        hosts: canBeLost ? 4 : hosts,
         network,
         ...(hasSmallDisk && { disks: [{ fileSystem: 'ext4', bytes: 6 * 2 ** 30 }] }),
         daemon: ['sh', '-c', hideProjects, 'sh', ...rebootingDaemon],
@@ -72,6 +73,13 @@ export class Servers {
     const printed = await this.first.skep('swarm', 'join-token', 'worker')
     await second.skep(...must(/skep (swarm join .*)/.exec(printed)?.[1], 'a command is printed').split(' '))
     this.hosts.push(second)
+    await allWell(this.first)
+  }
+
+  async addManager(host: LabHost): Promise<void> {
+    await this.boot(host)
+    await joinSwarm(host, this.first, 'manager')
+    this.hosts.push(host)
     await allWell(this.first)
   }
 
@@ -143,7 +151,7 @@ export class Servers {
     return { ca: this.rootCertificate, ...(this.day !== undefined && { clock: this.first.wallClock }) }
   }
 
-  private async boot(host: LabHost): Promise<void> {
+  async boot(host: LabHost): Promise<void> {
     writeFileSync(join(host.folder, 'boot_id'), `${randomUUID()}\n`)
     await host.startDaemon(mirrorFlags(this.lab))
   }

@@ -1,0 +1,148 @@
+/* What a plan says about a file's `x-failover`: what it covers, what it costs, and what is missing. */
+import { shortDuration } from '#base/human-duration.js'
+import { listSome } from '#base/list-some.js'
+import { boundPathOfMount } from '#model/data/bound-paths.js'
+import { copyEveryMsOf, CopyLabel } from '#model/data/copy-labels.js'
+import { eachSlot, isUnnamedVolume } from '#model/data/default-volumes.js'
+import {
+  behindMaxMs,
+  failoverEveryMs,
+  failoverManagersMin,
+  failoverOf,
+  followsCopies,
+  isOptedOut,
+  listFailoverMounts,
+} from '#model/data/failover.js'
+import { localVolumeMounts, volumeUserOf } from '#model/data/local-volumes.js'
+import { imageVolumePathsOf, isSystemPath, keepsData } from '#model/data/task-data.js'
+import { nodeName } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import type { Service } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
+import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
+import { failoverLease } from '#model/services/task-lease.js'
+import { failoverSince } from '#model/settings/failover-settings.js'
+import { asksForFences, countManagers, hasAutoLabels } from '../data/rules/failover-policy.js'
+import { VolumeHomes } from '../data/rules/volume-homes.js'
+import { hasDefaults } from '../stacks/rules/defaults.js'
+import { membersOf } from '../stacks/rules/members.js'
+import type { ReadTx } from '../store/store.js'
+
+const duration = (ms: number): string => shortDuration(ms * 1e6)
+const nameOf = ({ source }: { source: string }): string => source.replace(eachSlot, 'N')
+const listNames = (names: readonly string[]): string => listSome([...new Set(names)].sort())
+const listServices = (services: readonly Service[]): string => listNames(services.map(({ spec }) => spec.name))
+
+/** The price is stated when it changes, and what is missing each time. */
+export function describeFailover(before: ReadTx, after: ReadTx, stack: string | undefined): string[] {
+  if (stack === undefined) return []
+  const [old = [], services = []] = [before, after].map((tx) =>
+    membersOf(tx, stack, 'service').filter(({ spec }) => failoverOf(spec) !== undefined),
+  )
+  if (services.length === 0)
+    return old.length > 0
+      ? [`x-failover is off, so ${stack} keeps only the standby copies and fences that its labels ask for.`]
+      : []
+  const [known, price] = [describePrice(before, stack, old), describePrice(after, stack, services)]
+  const isSwitched = old.length === 0 && membersOf(before, stack, 'service').length > 0
+  return [
+    ...(String(known) === String(price) ? [] : price),
+    ...(isSwitched ? ['x-failover itself restarts no task.'] : []),
+    ...describeMissing(after, services),
+    ...services.flatMap((service) => describeUncovered(after, stack, service)),
+  ]
+}
+
+function describePrice(tx: ReadTx, stack: string, services: readonly Service[]): string[] {
+  if (services.length === 0) return []
+  const users = services.filter(({ spec }) => listFailoverMounts(spec).length > 0)
+  const mounts = users.flatMap(({ spec }) => listFailoverMounts(spec))
+  const clusters = services.filter(({ spec }) => clusterOf(spec))
+  const ofClusters =
+    clusters.length > 0 ? [`x-failover leaves out ${listServices(clusters)}: a cluster has its own failover.`] : []
+  if (mounts.length === 0) return [`x-failover has found no volume of ${stack} to copy.`, ...ofClusters]
+  const labelled = mounts.flatMap(({ volume }) =>
+    volume?.labels[CopyLabel.every] ? (copyEveryMsOf(volume.labels) ?? []) : [],
+  )
+  const everyMs = labelled.length > 0 ? Math.min(...labelled) : failoverEveryMs
+  const pace =
+    labelled.length > 0 ? `as the label ${CopyLabel.every} says` : 'or less often if that slows the stack down'
+  const command = `"skep volume promote ${stack}"`
+  const fenced = users.filter((service) => asksForFences([{ service }]))
+  const manual = users.filter((service) => !fenced.includes(service) && !hasAutoLabels(service.spec))
+  const fenceMs = Math.min(...fenced.map(({ spec }) => stopOnDisconnectMs(spec.task) ?? failoverLease.durationMs))
+  const when = countManagers(tx) < failoverManagersMin ? 'With three managers, the' : 'The'
+  return [
+    `x-failover keeps a standby copy of ${listNames(mounts.map(nameOf))}, made every ${duration(everyMs)}, ${pace}. A failover loses the writes since the last copy.`,
+    ...(fenced.length > 0
+      ? [
+          `${when} stack fails over by itself, unless its copy is more than ${duration(behindMaxMs(everyMs))} behind. Then it waits for ${command}.`,
+          `${when} stack stops without a quorum: a node that reaches no majority of the managers for ${duration(fenceMs)} stops ${listServices(fenced)}.`,
+        ]
+      : []),
+    ...(manual.length > 0
+      ? [`The failover of ${listServices(manual)} is manual, and fences nothing. If a host is lost, run ${command}.`]
+      : []),
+    ...ofClusters,
+  ]
+}
+
+function describeMissing(tx: ReadTx, services: readonly Service[]): string[] {
+  if (!services.some(({ spec }) => listFailoverMounts(spec).length > 0)) return []
+  const nodes = tx.list('node')
+  const managers = countManagers(tx)
+  const older = nodes.filter((node) => node.description && !runsAtLeast(node, failoverSince)).map(nodeName)
+  const isAutomatic = services.some((service) => asksForFences([{ service }]))
+  return [
+    ...(nodes.length < 2 ? ['x-failover makes no standby copy until the swarm has a second node.'] : []),
+    ...(isAutomatic && managers < failoverManagersMin
+      ? [
+          `x-failover needs three managers, and the swarm has ${managers}. Until it has three, nothing is fenced, and nothing fails over by itself. The third one turns that on, without a deployment or a restart.`,
+        ]
+      : []),
+    ...(isAutomatic && older.length > 0
+      ? [
+          `x-failover needs skep ${failoverSince} on ${listNames(older)}. Until then, the data there does not fail over by itself.`,
+        ]
+      : []),
+  ]
+}
+
+function describeUncovered(tx: ReadTx, stack: string, service: Service): string[] {
+  const { id, spec } = service
+  if (!followsCopies(spec) || !keepsData(spec)) return []
+  const { name, task } = spec
+  const mounts = task.container?.mounts ?? []
+  const paths = mounts
+    .flatMap((mount) => (mount.readOnly ? [] : (boundPathOfMount(mount) ?? [])))
+    .filter((path) => !isSystemPath(path))
+  const unnamed = hasDefaults(tx, stack)
+    ? []
+    : [...mounts.filter(isUnnamedVolume).map(({ target }) => target), ...imageVolumePathsOf(tx.tasksByService(id))]
+  const leftOut = localVolumeMounts(task).filter(isOptedOut).map(nameOf)
+  const isCopied = listFailoverMounts(spec).length > 0
+  const homes = new VolumeHomes(tx)
+  const allowed = tx.list('node').filter((node) => homes.allows(volumeUserOf(service, 1), node.id))
+  return [
+    ...(paths.length > 0
+      ? [
+          `x-failover cannot copy ${listNames(paths)}, which ${name} writes on its host. Unless that is a network share, ${name} waits for a lost host. Keep such data in a named volume: "skep volume move" turns a directory into one.`,
+        ]
+      : []),
+    ...(unnamed.length > 0
+      ? [
+          `x-failover cannot copy the volume of ${name} at ${listNames(unnamed)}, because each task gets a new one. Mount a named volume there, or use "skep deploy".`,
+        ]
+      : []),
+    ...(leftOut.length > 0
+      ? [
+          isCopied
+            ? `x-failover copies ${listNames(leftOut)} all the same, because ${name} cannot fail over without it. For data that may go, use a tmpfs.`
+            : `x-failover leaves out ${listNames(leftOut)}, so ${name} waits for a lost host.`,
+        ]
+      : []),
+    ...(isCopied && allowed.length === 1 && tx.count('node') > 1
+      ? [`x-failover cannot move ${name}, because its constraints allow only one node. Let them allow a second one.`]
+      : []),
+  ]
+}

@@ -1,0 +1,162 @@
+import { behindMaxMs } from '#model/data/failover.js'
+import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
+import { NodeState } from '#model/node.js'
+import { ask, canAnswer } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import { isFenced } from '#model/services/stop-on-disconnect.js'
+import { isPlaced, type Task } from '#model/task.js'
+import { groupsOn, groupWith, type BoundSlot, type VolumeGroup } from './groups.js'
+import type { StepDeps } from './steps.js'
+import { batch } from '../../store/batch.js'
+import type { Jobs } from '../../store/loop-jobs.js'
+import type { Loop } from '../../store/loop-scope.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { asksForFences, findFencelessCause, listWriters } from '../rules/failover-policy.js'
+import { mayGetFence } from '../rules/fences.js'
+
+export interface FenceDeps extends LoopDeps, Pick<StepDeps, 'askNode'> {}
+
+/** Changes of the store are collected for this long, and a node is asked about its fences this often. */
+const tickMs = 500
+/** A copy falls behind without a change of the store. */
+const checkPeriodMs = 5_000
+
+/**
+ * Keeps what `x-failover: true` needs before a node is lost. It gives the tasks of standby copies their fences while the
+ * swarm has enough managers, and takes them away otherwise. A fence counts once its node has confirmed it, and stops counting
+ * before the node hears of its end. So the managers never rely on one that the node may lack.
+ */
+class FenceLoop implements LoopHandler {
+  readonly name = 'fences'
+  private readonly fencedTaskIds = new Set<string>()
+  /** By the id of the node. */
+  private readonly confirmations: Jobs<string>
+  private isDue = false
+
+  constructor(
+    private readonly deps: FenceDeps,
+    private readonly loop: Loop,
+  ) {
+    this.confirmations = loop.jobs({
+      run: (nodeId, signal) => this.confirm(nodeId, signal),
+      onFailure: (node, err) => deps.log.debug('cannot ask a node about its fences', { node, err }),
+    })
+  }
+
+  reset(tx: ReadTx): void {
+    this.fencedTaskIds.clear()
+    for (const task of tx.list('task')) this.noteTask(task, true)
+    this.isDue = true
+  }
+
+  observe(change: StoreChange): void {
+    if (change.table === 'task') {
+      this.noteTask(change.object, change.action !== 'remove')
+      if (!change.object.spec.container?.mounts.length) return
+    } else if (!['service', 'node', 'volumeStandby'].includes(change.table)) return
+    if (this.fencedTaskIds.size + this.deps.store.view().count('volumeStandby') > 0) this.checkWithin(tickMs)
+  }
+
+  async run(): Promise<void> {
+    const { store, clock } = this.deps
+    if (!this.isDue) return
+    this.isDue = false
+    const view = store.view()
+    const groups = new Map<string, VolumeGroup[]>()
+    const records = view.list('volumeStandby').map((standby) => {
+      const { primaryId, volumes } = standby
+      groups.set(primaryId, groups.get(primaryId) ?? groupsOn(view, primaryId))
+      const { slots } = groupWith(groups.get(primaryId) ?? [], volumes)
+      return { standby, slots, wantsFences: wantsFences(view, standby, slots) }
+    })
+    await batch(store, records, (tx, { standby: { id, primaryId }, slots, wantsFences: isWanted }) => {
+      if (tx.get('volumeStandby', id)?.primaryId !== primaryId) return
+      reconcileFences(tx, id, isWanted)
+      if (asksForFences(slots)) markIfFarBehind(tx, id, clock.nowMs())
+    })
+    const needed = new Set(
+      records
+        .flatMap((one) => (one.wantsFences ? listWriters(store.view(), one.standby) : []))
+        .map(({ id }) => id as string),
+    )
+    const tasks = [...this.fencedTaskIds].flatMap((id) => store.view().get('task', id) ?? [])
+    await batch(
+      store,
+      tasks.filter(({ id }) => !needed.has(id)),
+      (tx, { id }) => removeFence(tx, id),
+    )
+    for (const { id, nodeId, fence } of tasks)
+      if (needed.has(id) && !fence?.isConfirmed && canAnswer(view.get('node', nodeId), questions.fences)) {
+        this.confirmations.start(nodeId, nodeId)
+        this.checkWithin(tickMs)
+      }
+    if (records.some(({ slots }) => asksForFences(slots))) this.checkWithin(checkPeriodMs)
+  }
+
+  private checkWithin(delayMs: number): void {
+    this.loop.wakeWithin('check', delayMs, () => (this.isDue = true))
+  }
+
+  private noteTask(task: Task, isThere: boolean): void {
+    if (isThere && task.fence && isPlaced(task)) this.fencedTaskIds.add(task.id)
+    else this.fencedTaskIds.delete(task.id)
+  }
+
+  private async confirm(nodeId: string, signal: AbortSignal): Promise<void> {
+    const held = await ask(this.deps, nodeId, questions.fences, undefined, signal)
+    await batch(this.deps.store, held, (tx, { taskId, version }) => {
+      const task = tx.get('task', taskId)
+      if (task?.nodeId === nodeId && task.fence?.version === version && !task.fence.isConfirmed)
+        tx.update('task', { ...task, fence: { version, isConfirmed: true } })
+    })
+  }
+}
+
+/** Without a node for the copy, a fence would stop the tasks for nothing. */
+function wantsFences(tx: ReadTx, standby: VolumeStandby, slots: readonly BoundSlot[]): boolean {
+  const hasCopy = standby.everyMs > 0 && (standby.targetId !== '' || goodCopyOf(standby) !== undefined)
+  return hasCopy && findFencelessCause(tx, standby.primaryId, slots) === undefined
+}
+
+const isDown = (tx: ReadTx, nodeId: string): boolean =>
+  (tx.get('node', nodeId)?.status.state ?? NodeState.down) === NodeState.down
+
+const isReady = (tx: ReadTx, nodeId: string): boolean => tx.get('node', nodeId)?.status.state === NodeState.ready
+
+function reconcileFences(tx: WriteTx, standbyId: string, isWanted: boolean): void {
+  const standby = tx.get('volumeStandby', standbyId)
+  if (!standby) return
+  const { fencedNodeId, ...rest } = standby
+  const { primaryId } = standby
+  const unfenced = listWriters(tx, standby).filter((task) => !isFenced(task))
+  if (isWanted && isReady(tx, primaryId))
+    for (const task of unfenced.filter((one) => !one.fence && isPlaced(one) && mayGetFence(tx, one)))
+      tx.update('task', { ...task, fence: { version: task.meta.version, isConfirmed: false } })
+  const wasFenced = fencedNodeId === primaryId
+  // A node that is down keeps its fences, whatever is wanted now. Only one that is ready can begin to count as fenced.
+  const mayCount = isDown(tx, primaryId) ? wasFenced : isWanted && (wasFenced || isReady(tx, primaryId))
+  const next = mayCount && unfenced.length === 0 ? primaryId : undefined
+  if (next !== fencedNodeId) tx.update('volumeStandby', { ...rest, ...(next && { fencedNodeId: next }) })
+}
+
+/** A node that is down hears of no change, and the wait for its tasks has begun. */
+function removeFence(tx: WriteTx, taskId: string): void {
+  const task = tx.get('task', taskId)
+  if (!task?.fence || isDown(tx, task.nodeId)) return
+  const { fence: _, ...rest } = task
+  tx.update('task', rest)
+}
+
+/** Only the time counts in which the primary is ready: afterwards its fences end the writes. */
+function markIfFarBehind(tx: WriteTx, standbyId: string, nowMs: number): void {
+  const standby = tx.get('volumeStandby', standbyId)
+  const copy = standby && isReady(tx, standby.primaryId) ? goodCopyOf(standby) : undefined
+  if (standby && copy && !copy.isFarBehind && nowMs - copy.momentMs > behindMaxMs(standby.everyMs))
+    tx.update('volumeStandby', { ...standby, last: { ...copy, isFarBehind: true } })
+}
+
+/** The loop behind the fences of `x-failover`. Start it while leading. */
+export function fenceLoop(deps: FenceDeps): StoreLoop {
+  return new StoreLoop(deps, FenceLoop)
+}

@@ -1,0 +1,18 @@
+import { takesFence } from '#model/data/failover.js'
+import { localVolumesOf } from '#model/data/local-volumes.js'
+import type { Task } from '#model/task.js'
+import type { ReadTx } from '../../store/store.js'
+
+/** Whether `x-failover` may fence the task. Its service says so, because the key changes without a new task. */
+export function mayGetFence(tx: ReadTx, { serviceId, spec }: Task): boolean {
+  const labels = tx.get('service', serviceId)?.spec.labels
+  return labels !== undefined && takesFence({ labels, task: spec })
+}
+
+/** The fence of a task that is about to be assigned to the node. That node will never know the task without it. */
+export function firstFenceOf(tx: ReadTx, task: Task, nodeId: string): Pick<Task, 'fence'> {
+  const hasFences = ({ name }: { name: string }): boolean =>
+    tx.standbysOfVolume(name).some(({ primaryId, fencedNodeId }) => primaryId === nodeId && fencedNodeId === nodeId)
+  const isFenced = task.spec.container?.mounts.length && mayGetFence(tx, task) && localVolumesOf(task).some(hasFences)
+  return isFenced ? { fence: { version: task.meta.version, isConfirmed: true } } : {}
+}

@@ -1,0 +1,255 @@
+import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
+import { unavailable } from '#base/errors.js'
+import { describeFailover } from '#manager/changes/failover-notes.js'
+import { questions } from '#model/questions/questions.js'
+import { isFenced, stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { TaskState } from '#model/task-state.js'
+import { isPlaced, type Task } from '#model/task.js'
+import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
+import type { MoveFixture, Settings } from './fixture.js'
+import { StandbyFixture, twoCopies, withLabels } from '../../volume-copies/standby/fixture.js'
+
+describe('x-failover', () => {
+  let standby: StandbyFixture
+  let swarm: MoveFixture
+  let confirms: boolean
+
+  beforeEach(async () => {
+    standby = await StandbyFixture.start()
+    swarm = standby.swarm
+    swarm.answerStandby = (nodeId, step) => standby.node(nodeId).answer(step)
+    confirms = true
+    const listFences = (nodeId: string) => {
+      if (!confirms || swarm.away.has(nodeId)) throw unavailable('it has no session')
+      const tasks = swarm.manager.store.view().tasksByNode(nodeId)
+      return tasks.flatMap(({ id, fence }) => (fence ? { taskId: id, version: fence.version } : []))
+    }
+    swarm.manager.askNode = nodesAnswering(questions.fences, listFences, swarm.manager.askNode)
+    await setManagers(3)
+  })
+  afterEach(() => standby[Symbol.asyncDispose]())
+
+  async function setManagers(count: number): Promise<void> {
+    for (const n of [1, 2, 3])
+      await swarm.manager.setNode(`n${n}`, ({ managerStatus: _, ...node }) => ({
+        ...node,
+        ...(n <= count && { managerStatus: { raftId: n, address: '', leader: n === 1, reachability: 'reachable' } }),
+      }))
+  }
+
+  const inShop = (mode: string | undefined, settings: Settings): Settings => ({
+    ...settings,
+    labels: { [stackLabel]: 'shop', ...(mode && { 'skep.failover': mode }), ...settings.labels },
+  })
+
+  async function deploy(
+    mode: string | undefined,
+    { db = withLabels({}), web = withLabels({}, ['files'], 'web:1') } = {},
+  ) {
+    await swarm.deploy('db', inShop(mode, db))
+    await swarm.deploy('web', inShop(mode, web))
+    await standby.pass(40_000)
+  }
+
+  function withFence(labels: Record<string, string>, after: string): Settings {
+    const container = must(withLabels(labels).task?.container, 'it has one')
+    return { task: { container: { ...container, labels: { [stopOnDisconnectLabel]: after } } } }
+  }
+
+  async function lose(id = 'n1'): Promise<void> {
+    await standby.setState(id, 'down')
+    await standby.pass(120_000)
+  }
+
+  const placed = (): Task[] => ['db', 'web'].flatMap((name) => swarm.tasksOf(name).filter(isPlaced))
+  const fenced = (): string[] => placed().flatMap((task) => (isFenced(task) ? task.serviceAnnotations.name : []))
+  const copied = (): string[] => standby.records.map(({ volumes }) => volumes.join()).sort()
+  const moved = (): string[] => swarm.moves.map(({ cause, volumes }) => `${cause} ${volumes.join()}`)
+
+  it('copies the volumes of a node as of one moment, and promotes them together, twice', async () => {
+    await deploy('auto')
+    assert.deepEqual([copied(), standby.record.everyMs, fenced()], [['data,files'], 10_000, ['db', 'web']])
+    await lose()
+    assert.deepEqual(
+      [moved(), swarm.nodesOf('db'), swarm.nodesOf('web')],
+      [['auto-promote data,files'], ['n2'], ['n2']],
+    )
+    await lose('n2')
+    assert.deepEqual(
+      placed().map(({ nodeId }) => nodeId),
+      ['n3', 'n3'],
+    )
+  })
+
+  it('is turned on and off without a new task', async () => {
+    await deploy(undefined)
+    const ids = placed().map(({ id }) => id)
+    await deploy('auto')
+    assert.deepEqual(fenced(), ['db', 'web'])
+    await deploy(undefined)
+    assert.deepEqual([copied(), standby.holders, placed().map(({ id, fence }) => fence ?? id)], [[], [], ids])
+  })
+
+  it('follows the number of managers without a new task', async () => {
+    await setManagers(2)
+    await deploy('auto')
+    const ids = placed().map(({ id }) => id)
+    assert.deepEqual([standby.holders, fenced()], [['n2'], []])
+    await setManagers(3)
+    await standby.pass(3_000)
+    assert.deepEqual(fenced(), ['db', 'web'])
+    await setManagers(2)
+    await standby.pass(3_000)
+    assert.deepEqual(
+      placed().map(({ id, fence }) => fence ?? id),
+      ids,
+    )
+    await lose()
+    assert.deepEqual(moved(), [])
+  })
+
+  it('promotes nothing of a node that has not confirmed its fences, even once its tasks are forgotten', async () => {
+    confirms = false
+    await deploy('auto')
+    assert.ok(placed().every(({ fence }) => fence))
+    await lose()
+    await swarm.manager.store.update((tx) => tx.tasksByNode('n1').forEach(({ id }) => tx.remove('task', id)))
+    await standby.pass(120_000)
+    assert.deepEqual(moved(), [])
+  })
+
+  it('promotes nothing of a node that was lost before the third manager came', async () => {
+    await setManagers(2)
+    await deploy('auto')
+    await lose()
+    await swarm.manager.store.update((tx) => tx.tasksByNode('n1').forEach(({ id }) => tx.remove('task', id)))
+    await setManagers(3)
+    await standby.pass(120_000)
+    assert.deepEqual(moved(), [])
+  })
+
+  it('gives a later task its fence from the start', async () => {
+    await deploy('auto')
+    confirms = false
+    await swarm.deploy('db', inShop('auto', withLabels({}, ['data'], 'db:2')))
+    await standby.pass(20_000)
+    assert.deepEqual(fenced(), ['db', 'web'])
+    assert.ok(standby.allowedImages.has('n2 db:2'))
+  })
+
+  it('fences nothing on a node of the release before', async () => {
+    await swarm.manager.setNode('n1', ({ managerStatus: _, ...node }) => ({
+      ...node,
+      description: { ...must(node.description, 'it has one'), engineVersion: '0.5.0' },
+    }))
+    await deploy('auto')
+    assert.deepEqual([standby.holders, placed().filter(({ fence }) => fence)], [['n2'], []])
+  })
+
+  it('does not promote a copy that is far behind, until it has caught up', async () => {
+    await deploy('auto')
+    standby.stalled.add('receive')
+    await standby.pass(140_000)
+    await lose()
+    assert.deepEqual(moved(), [])
+    standby.stalled.clear()
+    await standby.setState('n1', 'ready')
+    await standby.pass(60_000)
+    await lose()
+    assert.deepEqual(moved(), ['auto-promote data,files'])
+  })
+
+  it('waits for one command with manual, and names it', async () => {
+    await deploy('manual')
+    assert.deepEqual(fenced(), [])
+    await assert.rejects(swarm.control.planPromotion({ volume: 'shop' }), /its node \S+ is ready/)
+    await lose()
+    assert.deepEqual(moved(), [])
+    assert.match(swarm.waitOf('db'), /"skep volume promote shop"/)
+    await swarm.control.promoteVolume({ volume: 'shop' })
+    await standby.pass(20_000)
+    assert.deepEqual(
+      [moved(), ['db', 'web'].map((name) => swarm.nodesOf(name).at(-1))],
+      [['promote data,files'], ['n2', 'n2']],
+    )
+  })
+
+  it('leaves out a volume that opts out', async () => {
+    await deploy('auto', { web: withLabels({ 'skep.copies': '1' }, ['files']) })
+    assert.deepEqual([copied(), fenced()], [['data'], ['db']])
+  })
+
+  it('takes the time between copies from a label', async () => {
+    await deploy('auto', { web: withLabels({ ...twoCopies, 'skep.copy-every': '5m' }, ['files']) })
+    assert.deepEqual([copied(), standby.record.everyMs], [['data,files'], 300_000])
+  })
+
+  for (const [label, db] of [
+    ['skep.promote=manual', withLabels({ ...twoCopies, 'skep.promote': 'manual' })],
+    ['skep.stop-on-disconnect=0', withFence({}, '0')],
+  ] as const)
+    it(`leaves a volume to the command because of ${label}`, async () => {
+      await deploy('auto', { db })
+      await lose()
+      assert.deepEqual(moved(), ['auto-promote files'])
+      const { ofStack } = await swarm.control.planPromotion({ volume: 'shop' })
+      assert.deepEqual(ofStack?.copies, [{ volume: 'data', source: 'n1' }])
+    })
+
+  it('lets the labels for an automatic failover hold with one manager', async () => {
+    await setManagers(1)
+    await deploy('auto', { db: withFence({ ...twoCopies, 'skep.promote': 'auto' }, '30s') })
+    await lose()
+    assert.deepEqual(moved(), ['auto-promote data'])
+  })
+
+  it('does not let a service that cannot move hold the others back', async () => {
+    await deploy('auto', { web: { ...withLabels({}, ['files']), constraints: ['node.id==n1'] } })
+    assert.deepEqual(fenced(), ['db'])
+    await lose()
+    assert.deepEqual(moved(), ['auto-promote data'])
+  })
+
+  it('sends the images of the services without data too', async () => {
+    await swarm.deploy('worker', inShop('auto', { volumes: [], image: 'worker:1' }))
+    await deploy('auto')
+    assert.ok(['db:1', 'web:1', 'worker:1'].every((image) => standby.allowedImages.has(`n2 ${image}`)))
+  })
+
+  it('keeps both copies when one volume moves, and sets none aside', async () => {
+    await deploy('auto')
+    await swarm.control.moveVolume({ volume: 'data', target: 'n3' })
+    await standby.pass(90_000)
+    const states = standby.records.map(({ volumes, primaryId, last, notice }) => [
+      volumes,
+      primaryId,
+      last?.volumes,
+      notice,
+    ])
+    assert.deepEqual(states.sort(), [
+      [['data'], 'n3', ['data'], ''],
+      [['files'], 'n1', ['files'], ''],
+    ])
+    assert.ok(placed().every((task) => isFenced(task) && task.status.state === TaskState.running))
+  })
+
+  it('states its price in the plan once, and what is missing each time', async () => {
+    await setManagers(1)
+    const view = () => swarm.manager.store.view()
+    const empty = swarm.manager.store.fork().view()
+    const container = must(withLabels({}, ['files']).task?.container, 'it has one')
+    const bind = { type: 'bind', source: '/srv/media', target: '/media', readOnly: false, consistency: '' } as const
+    await deploy('auto', { web: { task: { container: { ...container, mounts: [bind] } } } })
+    const first = describeFailover(empty, view(), 'shop').join('\n')
+    assert.match(first, /standby copy of data, made every 10s.*loses the writes since the last copy/)
+    assert.match(first, /more than 2m.* behind.*\n.*stops without a quorum/)
+    const later = describeFailover(view(), view(), 'shop').join('\n')
+    assert.match(
+      later,
+      /^x-failover needs three managers, and the swarm has 1\..*\nx-failover cannot copy \/srv\/media, which web/,
+    )
+    assert.match(describeFailover(view(), empty, 'shop').join(), /^x-failover is off/)
+  })
+})
