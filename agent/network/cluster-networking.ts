@@ -17,7 +17,7 @@ import { IngressRouter } from './ingress/ingress-router.js'
 import { findIpv4Listeners } from './ingress/ipv4-listeners.js'
 import { MainAddresses } from './main-address/main-addresses.js'
 import { PathProbe } from './path-probe.js'
-import { FormerPrimaries } from './primaries/former-primaries.js'
+import { StaleConnections } from './resets/stale-connections.js'
 import { SizeProbe } from './size-probe.js'
 import { listSizedPaths } from './sized-paths.js'
 import { listPaths } from './probed-paths.js'
@@ -56,7 +56,7 @@ const refusedPortsKey = 'refused ports'
 export class ClusterNetworking implements Disposable {
   private readonly balancer: VipBalancer
   private readonly ingress: IngressRouter
-  private readonly formerPrimaries: FormerPrimaries
+  private readonly staleConnections: StaleConnections
   private readonly httpDevice: HttpDevice
   private readonly closedPorts: ClosedPorts
   private readonly holds: ClientHolds
@@ -71,7 +71,7 @@ export class ClusterNetworking implements Disposable {
     const { controller, log, tables, holders, wake = () => Promise.resolve() } = deps
     this.balancer = new VipBalancer(tables, () => controller.dataPath?.nodeId ?? '', log)
     this.ingress = new IngressRouter(controller, tables, { clock: deps.clock, rng: controller.rng, log, wake, holders })
-    this.formerPrimaries = new FormerPrimaries({ tables, onHost: (act) => controller.kernel.run(act), proxyUid, log })
+    this.staleConnections = new StaleConnections({ tables, onHost: (act) => controller.kernel.run(act), proxyUid, log })
     this.httpDevice = new HttpDevice({ controller, tables, uid: proxyUid })
     this.repairs = new Repairs({
       clock: deps.clock,
@@ -103,7 +103,7 @@ export class ClusterNetworking implements Disposable {
     controller.watch(this.balancer)
     controller.watch(new MainAddresses(log))
     controller.watch(this.ingress)
-    controller.watch(this.formerPrimaries)
+    controller.watch(this.staleConnections)
     controller.encryption.listen({ announce: () => deps.announce?.(), moved: () => this.syncEncryptedRemotes() })
   }
 
@@ -174,7 +174,7 @@ export class ClusterNetworking implements Disposable {
 
   /**
    * Sets the nodes that do not answer on the data path. New flows go to tasks on other nodes if there are any; existing
-   * flows stay.
+   * flows stay until `closeStaleConnections` finds their tasks lost.
    */
   async setLostNodes(nodeIds: ReadonlySet<string>): Promise<void> {
     await this.work.run(() => this.updateBalancing(this.deps.tables.setLostNodes(nodeIds)))
@@ -186,8 +186,8 @@ export class ClusterNetworking implements Disposable {
   }
 
   /** Call it when the HTTP proxy follows the tables too, so that no client connects to the same task again. */
-  closeFormerPrimaries(areTablesNew: boolean): void {
-    void this.formerPrimaries.update(areTablesNew)
+  closeStaleConnections(areTablesNew: boolean): Promise<void> {
+    return this.staleConnections.update(areTablesNew)
   }
 
   /** Resolves when this node balances new flows by the tables, or has failed to for so long that nobody should wait. */

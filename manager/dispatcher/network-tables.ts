@@ -23,11 +23,11 @@ import { ownPortsOf } from '#model/http/task-routes.js'
 import { TaskState } from '#model/task-state.js'
 import { hasSlotAddress, isPlaced, taskName, type Task } from '#model/task.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
-import { trafficCheckOf } from '#model/services/traffic.js'
 import { yieldsAddress } from '../orchestrator/rules/slot-addresses.js'
 import { othersInSlot } from '../orchestrator/rules/slot-tasks.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, StoreEvent } from '../store/store.js'
+import { listReplaced, markIfNodeIsDown } from './down-rows.js'
 import { HttpTable } from './http-table.js'
 import { addTaskNames, listsStartingTasks, serviceNamesOf, stackNamesOf } from './name-rows.js'
 import { applyTrafficCheck, listRivals } from './traffic-rows.js'
@@ -104,6 +104,7 @@ export class NetworkTables {
   observe(tx: ReadTx, event: StoreEvent): TableChange[] {
     const changes = this.applyEvent(tx, event)
     for (const task of listRivals(tx, event)) changes.push(...this.setTask(tx, task.id, task))
+    for (const task of listReplaced(tx, event)) changes.push(...this.setTask(tx, task.id, task))
     for (const task of this.unhealthy.listConcerned(tx, event)) changes.push(...this.setTask(tx, task.id, task))
     const ofProxies = this.http.observe(tx, event)
     return ofProxies.length === 0 ? changes : [...changes, ...ofProxies]
@@ -127,11 +128,8 @@ export class NetworkTables {
         const { id } = event.object
         const changes = this.setPeer(id, tx.get('node', id))
         const wentOrCame = event.action !== 'create' && isDown(event.object) !== isDown(event.old)
-        // A node's address is part of its tasks' rows. While it is down, users' containers cannot be elsewhere.
-        const tasks =
-          changes.length > 0 || wentOrCame
-            ? tx.tasksByNode(id).filter(({ spec }) => changes.length > 0 || spec.attachment || trafficCheckOf({ spec }))
-            : []
+        // Its tasks' rows have a node's address, and say whether it is down.
+        const tasks = changes.length > 0 || wentOrCame ? tx.tasksByNode(id) : []
         return [...changes, ...tasks.flatMap((task) => this.setTask(tx, task.id, task))]
       }
       default:
@@ -270,6 +268,7 @@ export class NetworkTables {
 
   private setTask(tx: ReadTx, id: string, task: Task | undefined): TableChange[] {
     if (!task || !isPlaced(task)) this.leaving.delete(id)
+    // A user's container cannot be elsewhere while its node is down.
     const away = task?.spec.attachment !== undefined && isDown(tx.get('node', task.nodeId))
     const endpoints =
       task && !away && !yieldsAddress(tx, task) ? endpointsOf(task, this.addressOf(tx, task.nodeId)) : []
@@ -277,6 +276,7 @@ export class NetworkTables {
     if (task) addTaskNames(tx, task, endpoints)
     if (task) applyTrafficCheck(tx, task, endpoints)
     if (task) addOwnPorts(tx, task, endpoints)
+    if (task) markIfNodeIsDown(tx, task, endpoints)
     const rows = new Map(
       endpoints.map((row) => [row.networkId as string, this.leaving.has(id) ? { ...row, serving: false } : row]),
     )

@@ -275,7 +275,7 @@ export class LocalAgent implements AgentSide, Disposable {
           deps.parts.networkTables.nodeCount = nodeCount
           await this.cluster.apply(kind, changes, dataPathPort, dataPathMtu)
           await this.proxy.update()
-          this.cluster.closeFormerPrimaries(kind === 'complete')
+          void this.cluster.closeStaleConnections(kind === 'complete')
           this.withheld.review()
           if (this.worker) await this.challenges.update(this.nodeId, deps.parts.networkTables.http?.httpRows ?? [])
           // This is the first message of a session, so whatever waited for the managers can continue.
@@ -543,6 +543,7 @@ export class LocalAgent implements AgentSide, Disposable {
         await this.cluster.setLostNodes(nodeIds)
         this.withheld.review()
         await this.proxy.update()
+        void this.cluster.closeStaleConnections(false)
       })
       .catch((err: unknown) => log.error('new connections may go to nodes that do not answer', { err }))
   }
@@ -554,7 +555,7 @@ export class LocalAgent implements AgentSide, Disposable {
         if (!this.deps.parts.networkTables.isComplete) return void this.deps.parts.networkTables.withhold(taskIds)
         await this.cluster.withhold(taskIds)
         await this.proxy.update()
-        this.cluster.closeFormerPrimaries(false)
+        void this.cluster.closeStaleConnections(false)
       })
       .catch((err: unknown) => this.deps.log.error('cannot take tasks out of traffic on this node', { err }))
   }

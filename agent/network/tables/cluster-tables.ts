@@ -122,6 +122,7 @@ export class ClusterTables {
   /** The rows that the managers sent, by those that stand in for them because their tasks are withheld. */
   private readonly sentRows = new WeakMap<NetworkEndpoint, NetworkEndpoint>()
   private readonly rowsWithRole = new Set<NetworkEndpoint>()
+  private readonly rowsOfDownNodes = new Set<NetworkEndpoint>()
 
   /** The nodes that do not answer this one on the data path. New flows avoid them while other nodes have tasks. */
   get lost(): ReadonlySet<string> {
@@ -191,6 +192,10 @@ export class ClusterTables {
     return [...this.rowsWithRole]
   }
 
+  listRowsOfDownNodes(): NetworkEndpoint[] {
+    return [...this.rowsOfDownNodes]
+  }
+
   /** The rows of those that the managers take for primaries, even if they are withheld. */
   listSentPrimaries(): NetworkEndpoint[] {
     return this.listRowsWithRole().filter((row) => (this.sentRows.get(row) ?? row).role === 'primary')
@@ -223,6 +228,7 @@ export class ClusterTables {
     this.networks.clear()
     this.peers.clear()
     this.rowsWithRole.clear()
+    this.rowsOfDownNodes.clear()
   }
 
   private withheldRowOf(sent: NetworkEndpoint): NetworkEndpoint {
@@ -244,7 +250,8 @@ export class ClusterTables {
       touched.networks.add(network.id)
       touched.whole.add(network.id)
       if (removes) {
-        for (const row of this.rowsWithRole) if (row.networkId === network.id) this.rowsWithRole.delete(row)
+        for (const rows of [this.rowsWithRole, this.rowsOfDownNodes])
+          for (const row of rows) if (row.networkId === network.id) rows.delete(row)
         this.networks.delete(network.id)
         touched.gone.add(network.id)
         return
@@ -272,12 +279,14 @@ export class ClusterTables {
         const group = table.byService.get(before.serviceId)
         group?.delete(before)
         this.rowsWithRole.delete(before)
+        this.rowsOfDownNodes.delete(before)
         if (group?.size === 0) table.byService.delete(before.serviceId)
       }
       if (removes) table.endpoints.delete(endpoint.taskId)
       else {
         table.endpoints.set(endpoint.taskId, endpoint)
         if (endpoint.role) this.rowsWithRole.add(endpoint)
+        if (endpoint.nodeDown) this.rowsOfDownNodes.add(endpoint)
         const group = table.byService.get(endpoint.serviceId) ?? new Set()
         table.byService.set(endpoint.serviceId, group.add(endpoint))
       }

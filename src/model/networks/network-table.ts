@@ -30,6 +30,8 @@ export interface NetworkEndpoint {
   starting?: boolean
   /** Set if its traffic check selects a primary. When a task stops being that, nodes close the connections to it. */
   role?: 'primary' | 'replica'
+  /** Set while its node is down. Unless another task has `replaced` it, it runs on if the node returns. */
+  nodeDown?: 'waiting' | 'replaced'
   /** It has been told to stop, so its replacement gets the names that they share. */
   stopping?: boolean
   /** In lower case. Absent for a standalone container, which has it among its aliases. */

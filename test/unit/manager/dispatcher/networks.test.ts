@@ -424,9 +424,9 @@ describe('the network tables of a node', () => {
         if (found) tx.update('node', { ...found, status: { ...found.status, state: value } })
       })
     await become('down')
-    assert.deepEqual(rows(await reader.takeAll()), ['incremental -lone'])
+    assert.deepEqual(rows(await reader.takeAll()), ['incremental -lone +t2'])
     await become('ready')
-    assert.deepEqual(rows(await reader.takeAll()), ['incremental +lone'])
+    assert.deepEqual(rows(await reader.takeAll()), ['incremental +lone +t2'])
   })
 
   it('delay the end of a task for a limited time only', async () => {

@@ -11,11 +11,13 @@ import type { SandboxWatcher } from '#engine/network/sandbox-watchers.js'
 import { isHttpNetwork } from '#model/http/http-network.js'
 import type { NetworkEndpoint } from '#model/networks/network-table.js'
 import type { ClusterTables } from '../tables/cluster-tables.js'
+import { FormerPrimaries } from './former-primaries.js'
+import { LostTasks } from './lost-tasks.js'
 
 /** Runs synchronous code in a network namespace. */
 type Enter = <T>(act: () => T) => T
 
-export interface FormerPrimariesDeps {
+export interface StaleConnectionsDeps {
   tables: ClusterTables
   onHost: Enter
   /** The user of the HTTP proxy. */
@@ -27,17 +29,22 @@ export interface FormerPrimariesDeps {
 const tcp = 6
 
 /**
- * Closes the TCP connections that virtual IPs, published ports and routes have led to a task that is no longer the primary.
- * Each node does that for its own clients, because the primary's host may be dead. Connections to the task's own names,
- * such as those of replication, stay.
+ * Closes the TCP connections that virtual IPs, published ports and routes have led to a former primary or a lost task.
+ * Each node does that for its own clients, because the task's host may be dead. A lost task also loses the connections
+ * with its own address, in both directions. A former primary keeps those, because replication uses them.
  */
-export class FormerPrimaries implements SandboxWatcher {
+export class StaleConnections implements SandboxWatcher {
   private readonly clients = new Map<string, { path: string; networkIds: ReadonlySet<string> }>()
-  /** The rows of the primaries at the last update. */
-  private primaries: readonly NetworkEndpoint[] = []
+  private readonly formerPrimaries: FormerPrimaries
+  private readonly lostTasks: LostTasks
+  /** The kernel scans all flows of the machine for each container, so the rows that arrive meanwhile share the next round. */
+  private readonly waiting = { former: [] as NetworkEndpoint[], lost: [] as NetworkEndpoint[] }
   private readonly work = new Sequencer()
 
-  constructor(private readonly deps: FormerPrimariesDeps) {}
+  constructor(private readonly deps: StaleConnectionsDeps) {
+    this.formerPrimaries = new FormerPrimaries(deps.tables)
+    this.lostTasks = new LostTasks(deps.tables)
+  }
 
   changed(containerId: string, path: string, endpoints: readonly Endpoint[]): void {
     this.clients.set(containerId, { path, networkIds: new Set(endpoints.map(({ networkId }) => networkId)) })
@@ -48,36 +55,32 @@ export class FormerPrimaries implements SandboxWatcher {
   }
 
   /**
-   * Call it when new connections follow the tables. If these are new, any replica may have been the primary meanwhile.
-   * Resolves when the connections are closed, and never rejects.
+   * Call it when new connections follow the tables and the silent nodes. Resolves when the connections are closed, and
+   * never rejects.
    */
   async update(areTablesNew: boolean): Promise<void> {
-    const rows = this.deps.tables.listRowsWithRole()
-    const earlier = [...this.primaries, ...(areTablesNew ? rows : [])]
-    this.primaries = rows.filter(({ role }) => role === 'primary')
-    // One may be the primary again when its turn comes.
-    if (this.withoutPrimaries(earlier).length > 0)
-      await this.work.run(() => this.closeAll(this.withoutPrimaries(earlier)))
+    const { waiting } = this
+    waiting.former = waiting.former.concat(this.formerPrimaries.findNew(areTablesNew))
+    waiting.lost = waiting.lost.concat(this.lostTasks.findNew(areTablesNew))
+    if (waiting.former.length + waiting.lost.length > 0) await this.work.run(() => this.closeWaiting())
   }
 
-  /** By addresses, because a slot's next task may have the same. */
-  private withoutPrimaries(rows: readonly NetworkEndpoint[]): NetworkEndpoint[] {
-    const placeOf = ({ networkId, addresses }: NetworkEndpoint): string => `${networkId} ${addresses[0]}`
-    const places = new Set(this.primaries.map(placeOf))
-    return rows.filter((row) => !places.has(placeOf(row)))
-  }
-
-  private async closeAll(former: readonly NetworkEndpoint[]): Promise<void> {
+  private async closeWaiting(): Promise<void> {
     const { tables, onHost, proxyUid } = this.deps
-    const addressesOn = (isMeant: (networkId: string) => boolean | undefined): Set<string> =>
-      new Set(former.filter(({ networkId }) => isMeant(networkId)).flatMap(({ addresses }) => addresses))
+    const lost = this.waiting.lost.splice(0)
+    // One may be the primary again by now.
+    const all = [...lost, ...this.formerPrimaries.withoutPrimaries(this.waiting.former.splice(0))]
     const specOf = (networkId: string) => tables.networks.get(networkId)?.network.spec
     for (const { path, networkIds } of this.clients.values()) {
-      const addresses = addressesOn((id) => networkIds.has(id) && !specOf(id)?.ingress)
-      if (addresses.size > 0) await this.attempt(() => closeTranslated((act) => inNetns(path, act), addresses))
+      const enter: Enter = (act) => inNetns(path, act)
+      const isOwn = (id: string): boolean => networkIds.has(id) && !specOf(id)?.ingress
+      const [addresses, direct] = [addressesOn(all, isOwn), addressesOn(lost, isOwn)]
+      if (addresses.size > 0) await this.attempt(() => closeTranslated(enter, addresses))
+      if (direct.size > 0)
+        await this.attempt(() => abortConnections(enter, ({ destination }) => direct.has(destination)))
     }
-    const published = addressesOn((id) => specOf(id)?.ingress)
-    const routed = addressesOn((id) => {
+    const published = addressesOn(all, (id) => specOf(id)?.ingress)
+    const routed = addressesOn(all, (id) => {
       const spec = specOf(id)
       return spec && isHttpNetwork(spec)
     })
@@ -94,9 +97,17 @@ export class FormerPrimaries implements SandboxWatcher {
       await close()
     } catch (err) {
       // The container has ended.
-      if (errnoOf(err) !== 'ENOENT') this.deps.log.warn('cannot close connections to a former primary', { err })
+      if (errnoOf(err) !== 'ENOENT')
+        this.deps.log.warn('cannot close connections to a former primary or a lost task', { err })
     }
   }
+}
+
+function addressesOn(
+  rows: readonly NetworkEndpoint[],
+  isMeant: (networkId: string) => boolean | undefined,
+): Set<string> {
+  return new Set(rows.filter(({ networkId }) => isMeant(networkId)).flatMap(({ addresses }) => addresses))
 }
 
 /** Closes the flows that were redirected to these addresses. Returns those whose socket is not in the namespace. */
@@ -106,7 +117,7 @@ async function closeTranslated(enter: Enter, addresses: ReadonlySet<string>): Pr
   using flows = enter(() => new TrackedFlows())
   const stale = new Map((await flows.list(isStale)).map(({ original }) => [keyOf(original), original]))
   if (stale.size === 0) return []
-  // Sockets first: their resets need the flows to reach the former primary, which then frees its side.
+  // Sockets first: their resets need the flows to reach the task, which then frees its side.
   for (const aborted of await abortConnections(enter, (one) => stale.has(keyOf(one)))) stale.delete(keyOf(aborted))
   await flows.delete(isStale)
   return [...stale.values()]
