@@ -114,6 +114,7 @@ export function verb<const T extends FlagTable>(options: VerbOptions<T>): Verb {
         )
         return 1
       }
+      context.args = parsed.args
       try {
         return (await options.run({ context, args: parsed.args, flags: parsed.values, given: parsed.given })) ?? 0
       } catch (thrown) {

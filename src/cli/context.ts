@@ -41,6 +41,8 @@ export interface Context {
   readonly nounFlags?: Readonly<Record<string, unknown>>
   /** The verb that runs, with its noun: `container logs`, also for `skep logs`. It is set once the words are parsed. */
   command?: string
+  /** The verb's arguments, without its flags. They are set once its flags are parsed. */
+  args?: readonly string[]
   /** Loads all top-level commands, for advice that is derived from them. It is set with `command`. */
   listCommands?: () => Promise<readonly CommandOutline[]>
   readonly stdin: InputStream

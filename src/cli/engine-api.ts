@@ -6,14 +6,16 @@ import { EngineApi } from '#client/engine.js'
 import { findOwnName } from './own-name.js'
 
 /** The API that a command talks to. `node` is the value of `--node`. */
-export function createEngineApi({ host, tls, dial }: Endpoint, node: string | undefined): EngineApi {
+export function createEngineApi(endpoint: Endpoint, node: string | undefined): EngineApi {
+  const { host, tls, dial, managers, dialSsh = createSharedSshDialer() } = endpoint
   if (/^[^/]+@/.test(host)) throw invalid(`the host "${host}" has no scheme: write ssh://${host}`)
   const apiVersion = process.env['DOCKER_API_VERSION']
   return new EngineApi(
     new Client({
       host,
       dial,
-      dialSsh: createSharedSshDialer(),
+      managers,
+      dialSsh,
       reusesSessions: true,
       name: findOwnName(process.env),
       ...(tls && { tls }),

@@ -12,6 +12,7 @@ import { isWindows } from '#sys/portable-files.js'
 import { loadCommand } from './command-loaders.js'
 import { createEngineApi } from './engine-api.js'
 import { runProgram, type Program } from './program.js'
+import { SshRoute } from './ssh-route.js'
 import { systemNetwork } from './system-network.js'
 import { commit, version } from './version.js'
 
@@ -85,11 +86,19 @@ function explainMissingDaemon(endpoint: Endpoint): Endpoint {
   return { ...endpoint, dial: () => Promise.reject(unavailable(message)) }
 }
 
+const words = process.argv.slice(2)
+/** Set once the command has used a context over ssh. */
+let sshRoute: SshRoute | undefined
+
 function contextOf(flags: GlobalFlagValues, signals: Signals): Context {
   let endpoint: Endpoint | undefined
   let api: EngineApi | undefined
-  const getEndpoint = (): Endpoint => (endpoint ??= explainMissingDaemon(endpointOf(flags, process.env)))
-  return {
+  const getEndpoint = (): Endpoint => {
+    endpoint ??= explainMissingDaemon(endpointOf(flags, process.env))
+    if (endpoint.overSsh) sshRoute ??= new SshRoute(endpoint.overSsh, context, words)
+    return sshRoute?.endpoint ?? endpoint
+  }
+  const context: Context = {
     // Looked up on first use, because help, completion and contexts need no daemon.
     get api() {
       return (api ??= createEngineApi(getEndpoint(), flags.node))
@@ -110,6 +119,7 @@ function contextOf(flags: GlobalFlagValues, signals: Signals): Context {
     signal: signals.signal,
     takeSignals: (handler, options) => signals.take(handler, options),
   }
+  return context
 }
 
 function flushStream(stream: NodeJS.WriteStream): Promise<void> {
@@ -132,9 +142,10 @@ function main(): void {
     version,
     commit,
   }
-  const finished = runProgram(program, process.argv.slice(2), process, (flags) => contextOf(flags, signals))
+  const finished = runProgram(program, words, process, (flags) => contextOf(flags, signals))
   // A pipe takes 64 KB at once: the rest is written when its reader is ready.
   const written = finished.then(async (code) => {
+    await sshRoute?.finish(code)
     await Promise.all([process.stdout, process.stderr].map(flushStream))
     return code
   })

@@ -3,7 +3,15 @@ import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
 import { errnoOf, invalid, StatusError } from '#base/errors.js'
 import { clientNameHeader } from '#model/access/actor.js'
-import { HttpClient, type CallOptions, type ClientTls, type HijackedConnection, type SshDialer } from './http.js'
+import {
+  DaemonError,
+  HttpClient,
+  type CallOptions,
+  type ClientTls,
+  type HijackedConnection,
+  type ManagerChoice,
+  type SshDialer,
+} from './http.js'
 import { parseHost } from './host.js'
 import { connectNode } from './node-connection.js'
 
@@ -18,8 +26,10 @@ export interface ClientOptions {
   /** Keeps SSH connections open between requests, which only suits a process that ends with `process.exit`. */
   reusesSessions?: boolean
   tls?: ClientTls
-  /** Makes every connection instead of `host`: a user's context chooses among the managers. */
+  /** Makes every connection instead of `host`: a context chooses among the managers. */
   dial?: (() => Promise<Duplex>) | undefined
+  /** Goes with the `dial` of a context over SSH. */
+  managers?: ManagerChoice | undefined
   /** Sets the version (`DOCKER_API_VERSION`). Otherwise the daemon is asked once. */
   apiVersion?: string
   /** The name or id of a node to use instead, through the manager at `host`. */
@@ -39,7 +49,7 @@ export class Client {
   constructor(private readonly options: ClientOptions) {
     const { tls, dialSsh, node } = options
     const host = parseHost(options.host, tls !== undefined)
-    const direct = new HttpClient(host, tls, dialSsh, options.dial)
+    const direct = new HttpClient(host, tls, dialSsh, options.dial, options.managers)
     this.http = node === undefined ? direct : new HttpClient(host, tls, dialSsh, () => connectNode(direct, node))
     if (options.reusesSessions) this.http.reuseSessions()
     this.version = options.apiVersion
@@ -66,7 +76,8 @@ export class Client {
     if (method !== 'GET' || !this.options.dial) return call()
     // Another manager can answer a read, so a command that waits for a deployment outlives its manager.
     return call().catch((thrown: unknown) => {
-      if (options.signal?.aborted || !isBrokenConnection(thrown)) throw thrown
+      if (options.signal?.aborted || thrown instanceof DaemonError) throw thrown
+      if (!(this.options.managers?.doubt() ?? isBrokenConnection(thrown))) throw thrown
       return call()
     })
   }

@@ -31,6 +31,14 @@ export interface ClientTls {
 /** Connects to a daemon over SSH. */
 export type SshDialer = (host: SshHost) => Promise<Duplex>
 
+/** The choice among managers that are reached over SSH, where a connection tells of its failure only after a request. */
+export interface ManagerChoice {
+  /** The open connections to the manager in use. */
+  sessions(): Promise<Agent | undefined>
+  /** A connection has broken, so the next request chooses again. Returns whether another manager may answer. */
+  doubt(): boolean
+}
+
 /** The options of a request. At most one of `body` and `stream`. */
 export interface CallOptions {
   /** It does no harm if the daemon gets the request twice, so it may take a connection that is open already. */
@@ -63,7 +71,8 @@ const jsonBytesMax = 256 * 1024 * 1024
 
 /** HTTP to one daemon. Errors are `StatusError`s with the daemon's message. */
 export class HttpClient {
-  private sessions: ReusedSessions | undefined
+  /** Set by `reuseSessions`. */
+  sessions: ReusedSessions | undefined
 
   constructor(
     private readonly host: Host,
@@ -71,6 +80,7 @@ export class HttpClient {
     private readonly dialSsh?: SshDialer,
     /** Makes every connection, if the daemon is reached through another, or chosen among several. */
     private readonly dial?: () => Promise<Duplex>,
+    private readonly managers?: ManagerChoice,
   ) {}
 
   /** Over SSH, reads of JSON share their connections from now on. The process no longer ends by itself. */
@@ -90,7 +100,10 @@ export class HttpClient {
       this.writeBody(request, options, reject)
     })
     // The connection may have broken while it was idle.
-    if (!response) return this.send(method, path, options)
+    if (!response) {
+      this.managers?.doubt()
+      return this.send(method, path, options)
+    }
     if ((response.statusCode ?? 0) >= 400) throw await errorOf(response)
     return response
   }
@@ -98,7 +111,8 @@ export class HttpClient {
   /** The JSON of the answer. Undefined without a body. */
   async json<T>(method: string, path: string, options: CallOptions = {}): Promise<T> {
     // A write gets a new connection: on one that has just broken, nobody would know whether it has arrived.
-    const agent = method === 'GET' || options.isRepeatable ? this.sessions : undefined
+    const mayReuse = method === 'GET' || options.isRepeatable
+    const agent = mayReuse ? (this.managers ? await this.managers.sessions() : this.sessions) : undefined
     const text = await bodyText(await this.send(method, path, options, agent))
     if (text === '') return undefined as T
     try {
@@ -234,6 +248,7 @@ export class HttpClient {
   private connectionError(cause: Error): StatusError {
     if (cause instanceof StatusError) return cause
     if (cause.name === 'AbortError') return new StatusError('cancelled', 'cancelled', { cause })
+    this.managers?.doubt()
     const where = hostText(this.host)
     const code = errnoOf(cause)
     if (code === 'ECONNREFUSED' || code === 'ENOENT') {

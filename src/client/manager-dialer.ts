@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net'
+import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { TimeLimit, type Clock, type Timer } from '#base/clock.js'
 import { errnoOf, kindOf, messageOf, unavailable } from '#base/errors.js'
@@ -16,9 +16,16 @@ const connectTimeoutMs = 5_000
 const choiceLifetimeMs = 10_000
 /** Without probes, a client would wait for ever for a manager that has lost its power or network. */
 const keepAliveAfterMs = 30_000
-const managersMax = 64
+export const managersMax = 64
 
 const managersAnswer = complete<Pick<WhoamiJson, 'Managers'>>({ Managers: listOf(text) })
+
+interface SearchTimes {
+  /** How long this address has to answer before the next one is tried too. */
+  headStartMsOf?: (address: string) => number
+  /** Undefined stands for the usual time. */
+  timeoutMsOf?: (address: string) => number | undefined
+}
 
 /**
  * The result of the first address at which `attempt` succeeds. A refused key ends the search, because all managers
@@ -28,7 +35,7 @@ export async function firstToAnswer<T>(
   addresses: readonly string[],
   clock: Clock,
   attempt: (address: string, signal: AbortSignal) => Promise<T>,
-  nextAfterMs = headStartMs,
+  { headStartMsOf = () => headStartMs, timeoutMsOf }: SearchTimes = {},
 ): Promise<T> {
   const done = new AbortController()
   const waiting = [...addresses]
@@ -40,8 +47,8 @@ export async function firstToAnswer<T>(
         const address = waiting.shift()
         if (address === undefined || done.signal.aborted) return
         timer?.cancel()
-        timer = clock.setTimer(nextAfterMs, () => void tryNext())
-        using limit = new TimeLimit(clock, answerTimeoutMs, noAnswer, done.signal)
+        timer = clock.setTimer(headStartMsOf(address), () => void tryNext())
+        using limit = new TimeLimit(clock, timeoutMsOf?.(address) ?? answerTimeoutMs, noAnswer, done.signal)
         try {
           resolve(await attempt(address, limit.signal))
         } catch (thrown) {
@@ -79,22 +86,39 @@ function explainFailure(thrown: unknown): string {
 
 const noAnswer = (): Error => unavailable('the connection timed out')
 
-/** Connects a user to a manager that has a quorum. It stays with one, because a build's requests must meet there. */
+export interface FoundManager {
+  http: HttpClient
+  /** How long the choice holds, if not for the usual time. */
+  lifetimeMs?: number
+}
+
+/** Finds a manager that has a quorum. `isInUse`: the command has already talked to one. */
+export type FindManager = (isInUse: boolean) => Promise<FoundManager>
+
+/** Connects a client to a manager. It stays with one, because a build's requests must meet there. */
 export class ManagerDialer {
   private choice: Promise<HttpClient> | undefined
-  private chosenAtMs = Infinity
+  /** Infinite during a search. */
+  private validUntilMs = Infinity
 
-  /** `onChange` gets the swarm's present addresses, beginning with the one that has answered. */
   constructor(
-    private addresses: readonly string[],
-    private readonly tls: ClientTls,
+    private readonly find: FindManager,
     private readonly clock: Clock,
-    private readonly onChange?: (addresses: readonly string[]) => void,
   ) {}
 
+  /** The manager to use now. */
+  current(): Promise<HttpClient> {
+    return this.choose(this.clock.monotonicMs() > this.validUntilMs ? this.choice : undefined)
+  }
+
+  /** Makes the next connection choose again. Returns false if the last search has found no manager. */
+  doubt(): boolean {
+    if (this.validUntilMs !== Infinity) this.validUntilMs = -Infinity
+    return this.choice !== undefined
+  }
+
   async connect(): Promise<Duplex> {
-    const isOld = this.clock.monotonicMs() - this.chosenAtMs > choiceLifetimeMs
-    const choice = this.choose(isOld ? this.choice : undefined)
+    const choice = this.current()
     const manager = await choice
     try {
       return await this.connectTo(manager, connectTimeoutMs)
@@ -106,36 +130,44 @@ export class ManagerDialer {
 
   private async connectTo(manager: HttpClient, timeoutMs: number): Promise<Duplex> {
     using limit = new TimeLimit(this.clock, timeoutMs, noAnswer)
-    const socket = (await manager.connection(limit.signal)) as Socket
-    return socket.setKeepAlive(true, keepAliveAfterMs)
+    const connection = await manager.connection(limit.signal)
+    // ssh sends probes of its own.
+    return connection instanceof Socket ? connection.setKeepAlive(true, keepAliveAfterMs) : connection
   }
 
   /** Callers that find the same choice outdated share the next. */
   private choose(outdated: Promise<HttpClient> | undefined): Promise<HttpClient> {
     if (this.choice && this.choice !== outdated) return this.choice
-    const isInUse = this.choice !== undefined
-    this.chosenAtMs = Infinity
-    this.choice = this.findManager(isInUse)
+    this.validUntilMs = Infinity
+    this.choice = this.find(this.choice !== undefined).then(({ http, lifetimeMs = choiceLifetimeMs }) => {
+      this.validUntilMs = this.clock.monotonicMs() + lifetimeMs
+      return http
+    })
     this.choice.catch(() => (this.choice = undefined))
     return this.choice
   }
+}
 
-  private async findManager(isInUse: boolean): Promise<HttpClient> {
-    const ask = async (address: string, signal: AbortSignal) => {
-      const http = new HttpClient(parseHost(address, true), this.tls)
-      const { Managers } = managersAnswer(await http.json('GET', whoamiPath, { signal }), '')
-      return { http, addresses: [...new Set([address, ...Managers])].slice(0, managersMax) }
-    }
-    // A manager that is in use is not given up for being a little slow.
-    const { http, addresses } = await firstToAnswer(
-      this.addresses,
-      this.clock,
-      ask,
-      isInUse ? connectTimeoutMs : headStartMs,
-    )
-    if (addresses.join() !== this.addresses.join()) this.onChange?.(addresses)
-    this.addresses = addresses
-    this.chosenAtMs = this.clock.monotonicMs()
-    return http
+/** Dials the API ports with a user's key. `onChange` gets the swarm's present addresses, beginning with the one that has answered. */
+export function createApiPortDialer(
+  addresses: readonly string[],
+  tls: ClientTls,
+  clock: Clock,
+  onChange?: (addresses: readonly string[]) => void,
+): ManagerDialer {
+  let known = addresses
+  const ask = async (address: string, signal: AbortSignal) => {
+    const http = new HttpClient(parseHost(address, true), tls)
+    const { Managers } = managersAnswer(await http.json('GET', whoamiPath, { signal }), '')
+    return { http, present: [...new Set([address, ...Managers])].slice(0, managersMax) }
   }
+  const find: FindManager = async (isInUse) => {
+    // A manager that is in use is not given up for being a little slow.
+    const headStartMsOf = (): number => (isInUse ? connectTimeoutMs : headStartMs)
+    const { http, present } = await firstToAnswer(known, clock, ask, { headStartMsOf })
+    if (present.join() !== known.join()) onChange?.(present)
+    known = present
+    return { http }
+  }
+  return new ManagerDialer(find, clock)
 }

@@ -76,6 +76,18 @@ export class SshHosts implements Disposable {
     writeFiles(this.path(host), files)
   }
 
+  /** A silent host takes a login and never answers it, so ssh times out as with a host that has no power. */
+  setSilent(host: LabHost, isSilent: boolean): void {
+    const mark = join(this.directory, host.name, 'silent')
+    if (isSilent) writeFileSync(mark, '')
+    else rmSync(mark)
+  }
+
+  /** From now on, the key of the host with this name looks changed. */
+  knowWrongKey(name: string): void {
+    appendFileSync(join(this.directory, 'known'), `${name} ${readFileSync(join(this.directory, 'client.pub'), 'utf8')}`)
+  }
+
   /** Makes a small package with the real one's start of the service. A host that has it runs `daemon`. */
   async makePackage(file: string, version: string, daemon: readonly string[]): Promise<string> {
     const path = join(this.directory, file)
@@ -133,6 +145,7 @@ export class SshHosts implements Disposable {
     const shared = [repositoryRoot, dirname(dirname(sshd)), host.folder]
     writeFiles(own, {
       login: `#!/bin/sh -e
+[ ! -e ${own}/silent ] || { cat >/dev/null; exit; }
 for path in ${joinWords(shared)}; do mkdir -p "${root}$path"; mount --bind -o ro "$path" "${root}$path"; done
 node=${joinWords([process.execPath])}
 [ -e "${root}$node" ] || install -D /dev/null "${root}$node"

@@ -1,14 +1,11 @@
 import { findLoginError, LoginError } from '#client/config/contexts/login-error.js'
-import { hostText, parseHost } from '#client/host.js'
+import { listAddresses, sshLabel } from '#client/ssh-addresses.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import type { Context } from '../context.js'
 import { errorText } from '../errors.js'
 import { InterruptedError } from '../prompt.js'
 import { logInToEach, type Faults } from './faults.js'
 import { RemoteHost } from './remote-host.js'
-
-/** The node label with the address by which the node was added. */
-export const sshLabel = 'skep.ssh'
 
 /** A node, and a login as root on its host. */
 export interface NodeHost {
@@ -27,21 +24,6 @@ export async function reachNodes(context: Context, nodes: readonly Node[], fault
   return logInToEach(context, nodes, (node) =>
     faults.attempt(nameOf(node), () => reachNode(context, node, connectedId)),
   )
-}
-
-/**
- * The ssh addresses to try for a node: the context's, if it leads to this node, and the node's label. A node without
- * the label is tried by its name and its IP address, with the context's user and port.
- */
-export function listAddresses(node: Node, contextHost: string, connectedId: string | undefined): string[] {
-  const parsed = parseHost(contextHost, false)
-  const login = parsed.kind === 'ssh' ? parsed : undefined
-  const label = node.Spec?.Labels?.[sshLabel]
-  const guesses = [node.Description?.Hostname ?? '', node.Status?.Addr ?? '']
-    // A node chooses its own name, and ssh may hand it to the shell of a ProxyCommand.
-    .filter((hostname) => /^\w[\w.:-]*$/.test(hostname))
-    .map((hostname) => hostText({ kind: 'ssh', user: login?.user, hostname, port: login?.port, path: undefined }))
-  return [...new Set([...(login && node.ID === connectedId ? [contextHost] : []), ...(label ? [label] : guesses)])]
 }
 
 /** Logs in to a node's host. `connectedId` is the node that the context leads to. Throws `LoginError`. */

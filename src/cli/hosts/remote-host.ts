@@ -3,7 +3,7 @@ import { invalid, messageOf, unavailable } from '#base/errors.js'
 import { joinWords } from '#base/words.js'
 import { Client } from '#client/client.js'
 import { endpointVariables } from '#client/config/contexts/endpoint.js'
-import { LoginError } from '#client/config/contexts/login-error.js'
+import { explainRefusal, LoginError } from '#client/config/contexts/login-error.js'
 import { createSharedSshDialer, type SharedSshDialer } from '#client/config/contexts/shared-ssh.js'
 import { EngineApi } from '#client/engine.js'
 import { hostText, parseHost, type SshHost } from '#client/host.js'
@@ -147,11 +147,8 @@ const quote = (output: string): string => JSON.stringify(output.trim().slice(-qu
 function explainFailure(url: string, thrown: unknown, output: string): string {
   const ended = thrown instanceof LoginError ? thrown.cause : thrown
   const said = (ended instanceof ProgramEndError ? ended.said : messageOf(thrown)).replaceAll('\r', '')
-  if (/Host key for .* has changed|IDENTIFICATION HAS CHANGED/.test(said))
-    return `its host key has changed: run "ssh ${url}", which says what to do`
-  if (said.includes('Host key verification failed'))
-    return `its host key is unknown: run "ssh ${url}" once, and compare the fingerprint`
-  if (said.includes('Permission denied (')) return `it refuses the login: make "ssh ${url}" work, or name another user`
+  const refusal = explainRefusal(url, said)
+  if (refusal !== undefined) return refusal
   const sudo = refusedSudo.exec(said)
   if (sudo) {
     let remedy = 'allow this user to run sudo'

@@ -37503,6 +37503,9 @@ export namespace skep {
             /** NetworkEndpoint listening. */
             listening?: (skep.v1.ListeningPorts.$Properties|null);
 
+            /** NetworkEndpoint nodeDown. */
+            nodeDown?: (string|null);
+
             /**
              * Creates a new NetworkEndpoint instance using the specified properties.
              * @param [properties] Properties to set
@@ -37582,6 +37585,9 @@ export namespace skep {
 
                 /** NetworkEndpoint listening */
                 listening?: (skep.v1.ListeningPorts.$Properties|null);
+
+                /** NetworkEndpoint nodeDown */
+                nodeDown?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

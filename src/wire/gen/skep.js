@@ -57980,6 +57980,7 @@ export const skep = $root.skep = (() => {
             NetworkEndpoint.prototype.hostname = null;
             NetworkEndpoint.prototype.stopping = null;
             NetworkEndpoint.prototype.listening = null;
+            NetworkEndpoint.prototype.nodeDown = null;
 
             let $oneOfFields;
 
@@ -58010,6 +58011,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NetworkEndpoint.prototype, "_stopping", {
                 get: $util.oneOfGetter($oneOfFields = ["stopping"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NetworkEndpoint.prototype, "_nodeDown", {
+                get: $util.oneOfGetter($oneOfFields = ["nodeDown"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -58058,6 +58065,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(168).bool(message.stopping);
                 if (message.listening != null)
                     $root.skep.v1.ListeningPorts.encode(message.listening, writer.uint32(178).fork(), _depth + 1).ldelim();
+                if (message.nodeDown != null)
+                    writer.uint32(186).string(message.nodeDown);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -58215,6 +58224,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.listening = $root.skep.v1.ListeningPorts.decode(reader, reader.size(), $undefined, _depth + 1, message.listening);
+                            continue;
+                        }
+                    case 23: {
+                            if (wireType !== 2)
+                                break;
+                            message.nodeDown = reader.stringVerify();
+                            message._nodeDown = "nodeDown";
                             continue;
                         }
                     }

@@ -12,13 +12,14 @@ export interface DashboardProcess extends AsyncDisposable {
   takeSignInUrl(): Promise<string>
 }
 
-/** `host` is the daemon's address, such as `unix:///path`. */
+/** `host` is the daemon's address, such as `unix:///path`, or the name of a context. */
 export async function startDashboard(
   host: string,
   flags: readonly string[] = [],
   env: NodeJS.ProcessEnv = {},
 ): Promise<DashboardProcess> {
-  const child = spawn(process.execPath, [join(programsFolder, 'skep'), '-H', host, 'dashboard', ...flags], {
+  const target = host.includes('/') ? ['-H', host] : ['--context', host]
+  const child = spawn(process.execPath, [join(programsFolder, 'skep'), ...target, 'dashboard', ...flags], {
     env: { ...process.env, BROWSER: 'none', ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   })

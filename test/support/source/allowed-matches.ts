@@ -46,7 +46,11 @@ export const foreignMatches: Record<string, Places> = {
     'agent/engine/volume/tree-copy.ts': 3,
     'agent/engine/volume/tree-links.ts': 1,
   },
-  'ssh, sudo and shells': { 'src/cli/hosts/remote-host.ts': 8, 'src/client/config/contexts/shared-ssh.ts': 2 },
+  'ssh, sudo and shells': {
+    'src/cli/hosts/remote-host.ts': 5,
+    'src/client/config/contexts/login-error.ts': 3,
+    'src/client/config/contexts/shared-ssh.ts': 2,
+  },
   git: { 'src/daemon/sources/fetch-tree.ts': 1, 'src/daemon/sources/git.ts': 2 },
   'image scanners': {
     'agent/engine/scan/scanner-run.ts': 3,

@@ -5,7 +5,7 @@ import { parseFacts } from '#cli/hosts/host-facts.js'
 import { listInstallFaults, listInstallWarnings } from '#cli/hosts/install-checks.js'
 import { chooseAddress, resolveAddress, splitPort } from '#cli/hosts/host-addresses.js'
 import { refuseFormerManager } from '#cli/hosts/new-hosts.js'
-import { listAddresses } from '#cli/hosts/node-hosts.js'
+import { listAddresses } from '#client/ssh-addresses.js'
 import { keepsQuorumWithout, listRegressions, waitForHost } from '#cli/hosts/one-at-a-time.js'
 import { listTakenPorts, predictPorts } from '#cli/hosts/ports.js'
 import { LoginError } from '#client/config/contexts/login-error.js'
@@ -143,6 +143,22 @@ describe('the ssh address of a node', () => {
     const labelled = { ...node, Spec: { Labels: { 'skep.ssh': 'ssh://own' } } }
     assert.deepEqual(listAddresses(labelled, 'ssh://first', 'a'), ['ssh://first', 'ssh://own'])
     assert.deepEqual(listAddresses(node, 'ssh://me@first:22', 'b'), ['ssh://me@web:22', 'ssh://me@[2001:db8::1]:22'])
+  })
+
+  it('is no label in which ssh or a shell would read more than an address', () => {
+    const labels = [
+      'ssh://-oProxyCommand=id',
+      'ssh://a$(id)',
+      'ssh://`id`@a',
+      'ssh://a;id',
+      "ssh://a/'",
+      'ssh://a\n',
+      'tcp://a',
+    ]
+    for (const label of [...labels, `ssh://${'a'.repeat(600)}`]) {
+      const labelled = { ...node, Spec: { Labels: { 'skep.ssh': label } } }
+      assert.deepEqual(listAddresses(labelled, 'unix:///s', 'a'), ['ssh://web', 'ssh://[2001:db8::1]'], label)
+    }
   })
 
   it('is no host name with blanks, quotes or a leading dash', () => {

@@ -14,7 +14,7 @@ import { redeemInvitation } from '#client/config/contexts/redeem.js'
 import type { TlsMaterial } from '#client/config/contexts/tls-material.js'
 import { parseHost } from '#client/host.js'
 import { HttpClient } from '#client/http.js'
-import { ManagerDialer } from '#client/manager-dialer.js'
+import { createApiPortDialer } from '#client/manager-dialer.js'
 import { UsersClient } from '#client/users.js'
 import { ApiPort, closeGraceMs } from '#daemon/users/api-port.js'
 import { UserSessions } from '#manager/users/user-sessions.js'
@@ -187,13 +187,13 @@ describe('the API port', function () {
     const isRenewed = () =>
       assert.rejects(clientWith(key, '127.0.0.2').json('GET', whoamiPath), /altnames/).then(() => true)
     await eventually('the old address is gone', isRenewed)
-    const dialer = new ManagerDialer([`127.0.0.2:${port}`], { ...key, verify: true }, systemClock)
+    const dialer = createApiPortDialer([`127.0.0.2:${port}`], { ...key, verify: true }, systemClock)
     await assert.rejects(dialer.connect(), /no certificate for this address: .*--api-address/)
     await clientWith(key).json('GET', whoamiPath)
   })
 
   it('is reached at another manager when the one in use stops', async () => {
-    const dialer = new ManagerDialer([`127.0.0.1:${port}`], { ...key, verify: true }, systemClock)
+    const dialer = createApiPortDialer([`127.0.0.1:${port}`], { ...key, verify: true }, systemClock)
     for (const [index, host] of hosts.entries()) {
       assert.equal(((await dialer.connect()) as Socket).on('error', () => undefined).remoteAddress, host)
       apiPorts[index]?.[Symbol.dispose]()
@@ -202,7 +202,7 @@ describe('the API port', function () {
   })
 
   it('has a read repeated at another manager if its own dies, but never a write', async () => {
-    const dialer = new ManagerDialer([`127.0.0.1:${port}`], { ...key, verify: true }, systemClock)
+    const dialer = createApiPortDialer([`127.0.0.1:${port}`], { ...key, verify: true }, systemClock)
     const users = new UsersClient(new Client({ host: `tcp://127.0.0.1:${port}`, dial: () => dialer.connect() }))
     const { listUsers } = swarm.control
     swarm.control.listUsers = () => {

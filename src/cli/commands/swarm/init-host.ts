@@ -120,6 +120,8 @@ async function createSwarm(
   const { stdout, globals, environment } = context
   // The context is saved first: it tells a repeated command that this swarm is the user's own.
   const contextName = findContext(store, host) ?? saveContext(store, host, (await host.api.system.info()).Name)
+  // The host may have been a manager of another swarm, whose other managers the context still knows.
+  if (recover || !isInSwarm(facts)) store.save({ ...store.get(contextName), swarm: undefined })
   if (recover) await withAddress(context, target, request, (address) => recover(host.api, address))
   else if (isInSwarm(facts)) report(context, name, 'already has a swarm, whose settings are not changed')
   else {

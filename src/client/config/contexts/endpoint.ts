@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream'
 import { errnoOf, invalid, messageOf } from '#base/errors.js'
 import { flag, type FlagValues } from '#base/flags.js'
 import { defaultHost, parseHost, userSocketName } from '#client/host.js'
-import type { ClientTls } from '#client/http.js'
+import type { ClientTls, ManagerChoice, SshDialer } from '#client/http.js'
 import type { ManagerDialer } from '#client/manager-dialer.js'
 import { formatSwarmAddress, parseSwarmAddress } from '#model/access/swarm-address.js'
 import { systemClock } from '#sys/system-clock.js'
@@ -54,11 +54,16 @@ export type GlobalFlagValues = FlagValues<typeof globalFlags>
 export interface Endpoint {
   host: string
   tls: ClientTls | undefined
-  /** Set for a user's key: connects to one of the managers. */
+  /** Connects to one of the managers. */
   dial?: () => Promise<Duplex>
+  /** These two are set once a command has chosen its way through a context over ssh. */
+  managers?: ManagerChoice
+  dialSsh?: SshDialer
+  /** Set for a stored context over ssh, which can learn the other managers. */
+  overSsh?: { context: StoredContext; store: ContextStore }
 }
 
-type UserEndpoint = Required<Endpoint>
+type UserEndpoint = Endpoint & Required<Pick<Endpoint, 'dial'>>
 
 /** The directory of contexts and certificates. */
 export function configFolder(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv): string {
@@ -180,7 +185,7 @@ function userEndpoint(
   const dial = async (): Promise<Duplex> => {
     // It is loaded on demand, so that commands without a key start sooner.
     const loaded = await import('#client/manager-dialer.js')
-    dialer ??= new loaded.ManagerDialer(managers, tls, systemClock, onChange)
+    dialer ??= loaded.createApiPortDialer(managers, tls, systemClock, onChange)
     return dialer.connect()
   }
   return { host: `tcp://${managers[0]}`, tls, dial }
@@ -198,6 +203,7 @@ function saveManagers(store: ContextStore, name: string, cert: string | undefine
 
 function storedEndpoint(context: StoredContext, store: ContextStore): Endpoint {
   const { host, tls } = context
+  if (host.startsWith('ssh://')) return { host, tls: undefined, overSsh: { context, store } }
   if (!tls) return { host, tls: undefined }
   const material = readTls(context)
   const { ca, cert, key } = material

@@ -20,6 +20,10 @@ export interface SshOptions {
   clock?: Clock
   /** Whether a refused login is tried again. Hosts ban an address after a few of them. */
   retriesRefusal?: boolean
+  /** Whether ssh fails where it would ask for a password, or whether to trust a host key. */
+  neverAsks?: boolean
+  /** In place of the usual time. The user's own `ConnectTimeout` wins over it. */
+  connectTimeoutSeconds?: number
   /** Of `ssh`, with the PATH on which it is found. */
   environment?: NodeJS.ProcessEnv
 }
@@ -70,13 +74,22 @@ class HostLogins {
     if (this.refusal !== undefined)
       throw new LoginError(`${this.refusal}: correct the login, and start this command again`, true)
     if (this.logins.length === 0) this.addLogin(settings)
-    // ssh refuses a command while the user's settings have one too, such as tmux.
-    const overrides = /^remotecommand /m.test(settings) ? ['-o', 'RemoteCommand=none'] : []
-    const words = [...overrides, ...sshWords(this.host, command)]
+    const words = [...this.listOverrides(settings).flatMap((option) => ['-o', option]), ...sshWords(this.host, command)]
     return new Promise((resolve, reject) => {
       this.waiting.push({ start: (login) => resolve(this.startSession(login, words)), reject })
       this.startSessions()
     })
+  }
+
+  /** Of two values for an option, ssh takes the first. */
+  private listOverrides(settings: string): string[] {
+    const { neverAsks, connectTimeoutSeconds } = this.options
+    const overrides = neverAsks ? ['BatchMode=yes'] : []
+    // ssh refuses a command while the user's settings have one too, such as tmux.
+    if (/^remotecommand /m.test(settings)) overrides.push('RemoteCommand=none')
+    if (connectTimeoutSeconds !== undefined)
+      overrides.push(`ConnectTimeout=${/^connecttimeout (\d+)/m.exec(settings)?.[1] ?? connectTimeoutSeconds}`)
+    return overrides
   }
 
   /** A user who shares logins between commands keeps doing so: `settings` win. */

@@ -14,6 +14,19 @@ export interface StoredContext {
   managers?: readonly string[] | undefined
   /** Set if its key is from a sign-in at this issuer. */
   issuer?: string
+  /** In a context over ssh, if its swarm has other managers. */
+  swarm?: KnownSwarm | undefined
+}
+
+/** What a context over ssh has learnt from a manager. */
+export interface KnownSwarm {
+  id: string
+  /** The node on the context's host. */
+  nodeId: string
+  /** Their ssh addresses, in the order in which they are tried. */
+  managers: readonly string[]
+  /** When the context's host was last tried, while another manager stands in for it. */
+  failedAtMs?: number
 }
 
 /** The context for flags, the environment and the default socket. It is never stored. */

@@ -1,4 +1,5 @@
 import './shell.css'
+import { useSignalEffect } from '@preact/signals'
 import type { VNode } from 'preact'
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks'
 import { messageOf } from '#base/errors.js'
@@ -11,7 +12,7 @@ import { paths } from '../paths.js'
 import { currentUrl, matchPath } from '../router.js'
 import { isReadOnly } from '../settings.js'
 import { Search } from './search.js'
-import { LiveMark, StaleBanner } from './staleness.js'
+import { isLive, LiveMark, StaleBanner } from './staleness.js'
 import { isDark, toggleTheme } from './theme.js'
 
 export function App(): VNode {
@@ -25,6 +26,8 @@ export function App(): VNode {
     if (!main.current?.contains(document.activeElement)) main.current?.focus({ preventScroll: true })
     scrollTo(0, 0)
   }, [pathname])
+  // On the root, so that it also holds for dialogs.
+  useSignalEffect(() => void document.documentElement.toggleAttribute('data-stale', !isLive.value))
   return (
     <>
       <header class="top">

@@ -19,13 +19,14 @@ const staleReason = computed((): string | undefined => {
   return 'The swarm has no leader. Tasks keep running, but nothing can change until more than half of the managers are connected.'
 })
 
+export const isLive = computed(() => staleReason.value === undefined)
+
 export function LiveMark(): VNode | null {
   if (!host.value) return null
-  const isLive = staleReason.value === undefined
   return (
     <span class="live-mark" title={`${host.value.name}, skep ${host.value.version}`}>
-      <Dot tone={isLive ? 'good' : 'bad'} />
-      {isLive ? 'Live' : 'Not live'}
+      <Dot tone={isLive.value ? 'good' : 'bad'} />
+      {isLive.value ? 'Live' : 'Not live'}
     </span>
   )
 }

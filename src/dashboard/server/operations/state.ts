@@ -34,7 +34,7 @@ const quietMaxMs = 3_000
 const rightsEveryMs = 3_000
 
 export const stateOperations = {
-  /** Ends when the host's part in a swarm changes, or the user's rights do. */
+  /** Ends when the host's part in a swarm changes, or the user's rights do, or the context takes another manager. */
   'state.watch': defineStream('read', async function* (context): AsyncGenerator<StateItem> {
     const { api, signal } = context
     const { swarm: role } = await api.system.ping(signal)
@@ -52,7 +52,7 @@ export const stateOperations = {
         ...(user && { user }),
       },
     }
-    if (ControlAvailable) yield* watchSwarm(context, user)
+    if (ControlAvailable) yield* watchSwarm(context, NodeID, user)
     else yield* watchContainers(context, role)
   }),
   'state.doctor': defineCall('read', ({ api, signal }) => api.system.doctor(signal)),
@@ -71,10 +71,24 @@ async function readUser({ api }: OperationContext): Promise<HostFacts['user']> {
 }
 
 /** The daemon ends the stream of a user who loses a right, but not of one who gains a right. */
-async function* watchSwarm(context: OperationContext, user: HostFacts['user']): AsyncGenerator<StateItem> {
+async function* watchSwarm(
+  context: OperationContext,
+  nodeId: string,
+  user: HostFacts['user'],
+): AsyncGenerator<StateItem> {
   const { api, clock, signal } = context
   let checkedAtMs = clock.monotonicMs()
+  let hasMoved = false
+  let check: Promise<void> | undefined
+  const checkManager = async (): Promise<void> => {
+    const info = await api.system.info().catch(() => undefined)
+    hasMoved = info !== undefined && info.Swarm?.NodeID !== nodeId
+    check = undefined
+  }
   for await (const changes of await api.swarm.watch(signal)) {
+    if (hasMoved) return
+    // A context leaves a manager that is cut off from the others, but this stream would stay there.
+    if (changes.HasLeader === false) check ??= checkManager()
     yield { changes }
     if (!user || clock.monotonicMs() - checkedAtMs < rightsEveryMs) continue
     if (!deepEqual(user, await readUser(context))) return
