@@ -19,7 +19,7 @@ describe('the managers of a context over ssh', function () {
   /** The requests for services, with the host that got them. */
   let received: string[]
 
-  const stop = (server: Server): void => void server.close().closeAllConnections()
+  const stop = (server: Server): void => server.close().closeAllConnections()
 
   /** The first host dies when it gets a request for services. */
   async function serve(name: string): Promise<Server> {
