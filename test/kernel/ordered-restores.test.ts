@@ -89,6 +89,25 @@ describe('a node that is asked for the volumes of a restored swarm', function ()
     assert.deepEqual([old.read('data'), listAside(old).sort()], ['newest data', ['newer data', 'saved wal']])
   })
 
+  it("takes neither a twin's backup nor a later one in a recovery, and replaces nothing on the old node", async () => {
+    const series = old.volumes.labelsOf('data')[backupSeriesLabel] ?? ''
+    const [first] = await old.backups.list({ ...source, signal })
+    const [knownMs, sources] = [Date.parse(first?.Time ?? ''), [{ ...source, series }]]
+    const changes: [Partial<RestoreOrder>, string][] = [
+      [{ backupTimeMs: Date.now(), recovery: { knownMs } }, 'saved data'],
+      [{ sourceId: 'fresh', recovery: { knownMs, untilMs: knownMs } }, 'saved data'],
+      [{ recovery: { knownMs } }, 'newest data'],
+    ]
+    for (const [at, [change, expected]] of changes.entries()) {
+      const host = await start(`recovered${at}`)
+      await ask(open(host), 'recovered', { sources, ...change })
+      assert.equal(host.read('data'), expected)
+    }
+    await old.write('data', 'its own data')
+    await ask(open(old), 'old', { sources, recovery: { knownMs } })
+    assert.equal(old.read('data'), 'its own data')
+  })
+
   it('finds the series that a promotion has begun since the backup of the swarm', async () => {
     const series = old.volumes.labelsOf('data')[backupSeriesLabel] ?? ''
     const promoted = await start('promoted')

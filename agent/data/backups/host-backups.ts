@@ -188,10 +188,12 @@ export class HostBackups implements VolumeBackups {
   }
 
   /** The newest backup of this swarm in the series or its successors. By default, that is the node's latest series. */
-  async findLast(request: BackupCall & { series?: string; nodeId: string }): Promise<FoundBackup | undefined> {
-    const { volume } = request
+  async findLast(
+    request: BackupCall & { series?: string; nodeId: string; accepts?: (backup: VolumeBackup) => boolean },
+  ): Promise<FoundBackup | undefined> {
+    const { volume, accepts = () => true } = request
     const stored = await this.listStored(await this.prepare(request), volume)
-    const own = stored.filter((one) => isComplete(one) && !one.backup.Foreign)
+    const own = stored.filter((one) => isComplete(one) && !one.backup.Foreign && accepts(one.backup))
     const ofNode = own.findLast(({ backup }) => backup.NodeID === request.nodeId)
     const known = request.series ?? (ofNode && seriesOf(ofNode, volume))
     const followed = followSeries(

@@ -1,7 +1,7 @@
 import type { Clock } from '#base/clock.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
-import { backupSeriesLabel } from '#model/data/volume-backup.js'
-import type { BackupSource, RestoreOrder, RestoreReport } from '#model/data/volume-restore.js'
+import { backupSeriesLabel, type VolumeBackup } from '#model/data/volume-backup.js'
+import { isRuledOut, type BackupSource, type RestoreOrder, type RestoreReport } from '#model/data/volume-restore.js'
 import type { FoundBackup, HostBackups } from './host-backups.js'
 import { PolledJobs } from './polled-jobs.js'
 
@@ -61,14 +61,19 @@ export class OrderedRestores implements AsyncDisposable {
   }
 
   /** Each volume comes from the newest backup that has it, so the volumes of a task show one moment. */
-  private async chooseBackups({ sources, sourceId, volumes }: RestoreOrder, signal: AbortSignal): Promise<Choice[]> {
+  private async chooseBackups(order: RestoreOrder, signal: AbortSignal): Promise<Choice[]> {
+    const { sources, sourceId, volumes } = order
+    const accepts = ({ Time, NodeID }: VolumeBackup): boolean =>
+      !isRuledOut({ timeMs: Date.parse(Time), nodeId: NodeID }, order)
     const found: Omit<Choice, 'names'>[] = []
     for (const source of sources) {
       // A repository that the schedule has left may be gone for good.
       const isOutdated = found.some(
         (one) => one.source.volume === source.volume && Date.parse(one.backup.Time) >= (source.lastMs ?? Infinity),
       )
-      const last = isOutdated ? undefined : await this.deps.backups.findLast({ ...source, nodeId: sourceId, signal })
+      const last = isOutdated
+        ? undefined
+        : await this.deps.backups.findLast({ ...source, nodeId: sourceId, accepts, signal })
       if (last) found.push({ ...last, source })
     }
     const left = new Set(volumes)
@@ -82,6 +87,7 @@ export class OrderedRestores implements AsyncDisposable {
     const { volumes } = this.deps
     if (!volumes.has(name)) return false
     if (this.restored.has(restoredKey(order, backup.ID, name))) return true
+    if (order.targetId === order.sourceId && order.recovery) return true
     // A later backup from another node shows that the old swarm went on without this one.
     if (order.targetId === order.sourceId) return isMadeHere || Date.parse(backup.Time) <= order.backupTimeMs
     const series = backup.Volumes.find(({ Name }) => Name === name)?.Series

@@ -3,14 +3,14 @@ import { placeSecretName } from '#model/backups/backup-place.js'
 import type { DataSource, SavedGroup, SavedSource, StackDescription } from '#model/backups/stack-backup.js'
 import type { ServiceSlot } from '#model/backups/stack-restore.js'
 import type { RecoveredStack, SwarmRecovery } from '#model/backups/swarm-recovery.js'
-import { describeCopy, findNewerCopies, momentMsOf, type VolumeCopy } from '#model/data/volume-copy.js'
+import { describeCopy, findNewerCopies, type VolumeCopy } from '#model/data/volume-copy.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { NodeState } from '#model/node.js'
 import { addBackups, listNodeCopies, type CopiesDeps } from '../../volume-copies/inventory/list-copies.js'
+import { findBounds, isWithinBounds } from '../../volume-copies/restore/recovery-bounds.js'
 import { findRejoinedNode } from '../../data/rules/home-advice.js'
 import type { ReadTx } from '../../store/store.js'
 import { findHome, type Home } from '../restore/homes.js'
-import { findRecovery } from '../rules/recovery.js'
 
 type Place = Pick<SavedGroup, 'nodeId' | 'nodeName'>
 
@@ -103,19 +103,19 @@ function listPlaces(tx: ReadTx, { users }: SavedGroup, volume: string): Place[] 
 }
 
 async function findNewerCopy(deps: CopiesDeps, group: SavedGroup, signal: AbortSignal): Promise<string | undefined> {
-  const { untilMs = Infinity } = findRecovery(deps.store.view()) ?? {}
   for (const { name } of group.sources) {
     const onNodes = await listNodeCopies(deps, name, signal)
     const { locations, backupRecords } = onNodes.lineage
     const home = locations.find(({ serviceName }) => group.users.some(({ service }) => service === serviceName))
-    if (!home) continue
+    if (!home?.restore) continue
     // The stack's own snapshots are compared already. Each look at another repository starts restic.
     const hasOwnBackups = backupRecords.some(
       ({ schedule, last }) => schedule ?? (last && last.timeMs > group.timeMs && last.secret !== placeSecretName),
     )
     const { Copies } = hasOwnBackups ? await addBackups(deps, onNodes, signal) : onNodes
+    const bounds = findBounds(deps.store.view(), { volumes: [name], sourceId: home.nodeId, pending: home.restore })
     const isRuledOut = (copy: VolumeCopy): boolean =>
-      copy.Kind === 'backup' && (copy.Secret === placeSecretName || momentMsOf(copy) > untilMs)
+      (copy.Kind === 'backup' && copy.Secret === placeSecretName) || !isWithinBounds(copy, bounds)
     const newer = findNewerCopies(Copies, home.nodeId, group.timeMs).find(
       (copy) => copy.HomeID !== '' && copy.ID !== group.snapshotId && !isRuledOut(copy),
     )

@@ -11,7 +11,7 @@ import {
 import { goodCopyOf } from '#model/data/volume-standby.js'
 import { NodeState } from '#model/node.js'
 import { findBackupRecords, type LostGroup } from './lost-volumes.js'
-import { findRecovery } from '../../stack-copies/rules/recovery.js'
+import { findBounds, isWithinBounds } from './recovery-bounds.js'
 import type { ReadTx } from '../../store/store.js'
 import { addBackups, listNodeCopies, type CopiesDeps } from '../inventory/list-copies.js'
 
@@ -47,11 +47,15 @@ export async function chooseCopy(deps: CopiesDeps, group: LostGroup, signal: Abo
       `Bring that node back with "skep swarm join" there, or ${describeOtherWays(group)}`,
     )
   const isPresent = current.filter(({ InReach }) => InReach).length === volumes.length
-  // The old node compares its volumes with their backups itself, and needs no repository for that.
-  const lists = isPresent && !moved ? onNodes : await Promise.all(onNodes.map((list) => addBackups(deps, list, signal)))
-  const copies = lists.flatMap(({ Copies }) => Copies)
+  const bounds = findBounds(deps.store.view(), group)
+  // Outside a recovery, the old node compares its volumes with their backups itself, and needs no repository for that.
+  const lists =
+    isPresent && !moved && !bounds.recovery
+      ? onNodes
+      : await Promise.all(onNodes.map((list) => addBackups(deps, list, signal)))
+  const copies = lists.flatMap(({ Copies }) => Copies).filter((copy) => isWithinBounds(copy, bounds))
   const unasked = lists.flatMap(({ Unasked }) => Unasked)
-  const { untilMs = Infinity } = findRecovery(deps.store.view()) ?? {}
+  const { untilMs = Infinity } = bounds.recovery ?? {}
   const [later] = isPresent ? [] : findNewerCopies(copies, sourceId, untilMs)
   if (later)
     throw new ChoiceError(
@@ -60,15 +64,33 @@ export async function chooseCopy(deps: CopiesDeps, group: LostGroup, signal: Abo
     )
   const newest = isPresent ? findSuccessor(copies, current, sourceId) : findNewest(copies, sourceId)
   const isOwn = newest?.HomeID === sourceId
-  if (!newest || (isOwn && (newest.Kind === 'live' || newest.Kind === 'backup'))) return { unasked }
+  const replacesLive = isPresent && bounds.recovery && newest?.Kind === 'backup'
+  if (!newest || (isOwn && !replacesLive && (newest.Kind === 'live' || newest.Kind === 'backup'))) {
+    if (bounds.recovery && !isPresent) refuseFoundFiles(deps.store.view(), group, copies)
+    return { unasked }
+  }
   const isWhole = volumes.every((name) =>
     copies.some(({ Volume, Kind, NodeID }) => Volume === name && Kind === newest.Kind && NodeID === newest.NodeID),
   )
-  if (isOwn && isWhole && !needsConsent(deps.store.view(), group, newest)) return { copy: newest, unasked }
+  if (isOwn && isWhole && !replacesLive && !needsConsent(deps.store.view(), group, newest))
+    return { copy: newest, unasked }
   throw new ChoiceError(
     `the newest copy in reach is ${describeCopy(newest)}`,
     `Go on with it by ${commandForCopy(newest)}, or ${describeOtherWays(group)}`,
   )
+}
+
+/** Nobody has agreed to a recovery's plan, so it replaces no volume that has files. */
+function refuseFoundFiles(tx: ReadTx, group: LostGroup, copies: VolumeCopy[]): void {
+  // The node that was asked before has the backup's own files.
+  const found = copies.find(
+    ({ Kind, Time, InReach, NodeID }) => Kind === 'unused' && Time && InReach && NodeID !== group.pending.targetId,
+  )
+  if (found && findBackupRecords(tx, group).length > 0)
+    throw new ChoiceError(
+      `${found.Volume} on ${found.NodeName} already has files, which the backup would replace`,
+      `To keep them, run ${commandForCopy(found)}. To get the backup's instead, remove that volume`,
+    )
 }
 
 /** A later change on another node shows that the old swarm went on there, as after a failover. */

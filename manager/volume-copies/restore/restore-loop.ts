@@ -21,6 +21,7 @@ import {
   type LostGroup,
   type Wait,
 } from './lost-volumes.js'
+import { findBounds } from './recovery-bounds.js'
 import { findAwaitedStack } from '../../stack-copies/rules/recovery.js'
 import { recordRestoredVolumes } from '../../control/restored-volumes.js'
 import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
@@ -232,8 +233,7 @@ class RestoreLoop implements LoopHandler {
     sources: BackupSource[],
     signal: AbortSignal,
   ): Promise<Partial<RestoreReport>> {
-    const { volumes, sourceId, pending } = group
-    const order = { volumes, sourceId, targetId, backupTimeMs: pending.backupTimeMs, sources }
+    const order = { ...findBounds(this.deps.store.view(), group), volumes: group.volumes, targetId, sources }
     for (; ; await delay(this.deps.clock, pollDelayMs, signal)) {
       const report = await ask(this.deps, targetId, questions.volumeRestore, order, signal)
       if (report.isDone) return report

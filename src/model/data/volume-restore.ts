@@ -21,6 +21,29 @@ export interface RestoreOrder {
   /** The node that is asked, which may be the source. */
   targetId: string
   sources: BackupSource[]
+  /** Set in a recovery. The leader has then compared all copies, so the old node keeps what it has. */
+  recovery?: RecoveryBounds
+}
+
+export interface RecoveryBounds {
+  /** The time of the volumes' last backup that the swarm's state records, or 0. */
+  knownMs: number
+  /** Set if the user has chosen a moment, as they must if two swarms have written. */
+  untilMs?: number
+}
+
+/**
+ * Whether a backup is from after the chosen moment, or of a twin of the swarm. A twin's backups of volumes differ only in
+ * their node: had this swarm moved the volume there, its state would know.
+ */
+export function isRuledOut(
+  { timeMs, nodeId }: { timeMs: number; nodeId: string },
+  { sourceId, backupTimeMs, recovery }: Pick<RestoreOrder, 'sourceId' | 'backupTimeMs' | 'recovery'>,
+): boolean {
+  if (!recovery) return false
+  const { knownMs, untilMs } = recovery
+  if (timeMs > (untilMs ?? Infinity)) return true
+  return nodeId !== sourceId && timeMs > knownMs && timeMs <= (untilMs ?? backupTimeMs)
 }
 
 /** Where a volume has backups. They may hold other volumes of the order too. */

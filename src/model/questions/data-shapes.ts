@@ -13,7 +13,7 @@ import type { KeptVolume } from '../data/kept-volume.js'
 import type { VolumeDriver } from '../data/volume-driver.js'
 import type { VolumeData, VolumeQuery, VolumeReport } from '../data/volume-location.js'
 import type { Departure, MoveImage, MoveStep, StepReport } from '../data/volume-move-steps.js'
-import type { BackupSource, RestoreOrder, RestoreReport } from '../data/volume-restore.js'
+import type { BackupSource, RecoveryBounds, RestoreOrder, RestoreReport } from '../data/volume-restore.js'
 import type { CopyStamp } from '../data/volume-stamp.js'
 import type { StandbyReport, StandbyStep, VolumeMark } from '../data/volume-standby-steps.js'
 import {
@@ -172,6 +172,7 @@ export const restoreOrder = complete<RestoreOrder>({
       lastMs: maybe(fraction),
     }),
   ),
+  recovery: maybe(complete<RecoveryBounds>({ knownMs: fraction, untilMs: maybe(fraction) })),
 })
 
 export const restoreReport = complete<RestoreReport>({ isDone: flag, lacking: maybe(texts), momentMs: maybe(count) })

@@ -53,6 +53,9 @@ describe('the data that a recovery chooses', function () {
     writeFileSync(pathOf('stack.json'), JSON.stringify({ services, volumes: { db: {}, index: {} } }))
     await host.skep('stack', 'deploy', '--detach=false', '--resolve-image=never', '-c', pathOf('stack.json'), 'shop')
     for (const service of Object.keys(services)) await addRow(host, service, 'january')
+    const solo = ['--no-resolve-image', '--stop-signal=KILL', '--update-monitor=1ms', '--mount', 'src=solo,dst=/data']
+    await host.skep('service', 'create', '--name', 'shop_solo', ...solo, 'busybox', 'sleep', '1d')
+    await addRow(host, 'solo', 'january')
     writeFileSync(pathOf('credentials'), 'RESTIC_PASSWORD=correct horse\n')
     const files = ['--credentials-file', pathOf('credentials'), '--recovery-file', pathOf('recovery')]
     await host.skep('backup', 'setup', pathOf('repository'), ...files)
@@ -117,13 +120,15 @@ describe('the data that a recovery chooses', function () {
 
   it('is that of the swarm which the user chooses, if the old host has written again', async () => {
     const [old, recovered, host] = [lab.host(1), lab.host(2), lab.host(3)]
-    await addRow(recovered, 'db', 'may')
+    for (const service of ['db', 'solo']) await addRow(recovered, service, 'may')
     await recovered.skep('backup', 'now')
     await old.startDaemon()
     await eventually('the old host runs the database', () => readRows(old, 'db'), { timeoutMs: 120_000 })
     await old.skep('backup', 'now')
     assert.match((await old.trySkep('status')).stdout, /Two swarms write backups/)
     assert.match(await recovered.skep('backup', 'ls', 'shop'), /other swarm/)
+    // The old host now has the last backup of the service outside the stack, though not the last of all.
+    await recovered.skep('backup', 'now', 'shop')
     await Promise.all([old, recovered].map((one) => powerCut(lab, one)))
     rmSync(pathOf('media'), { recursive: true })
     const refusal = await recover(host)
@@ -131,5 +136,6 @@ describe('the data that a recovery chooses', function () {
     const { code, stdout, stderr } = await recover(host, '--at', id)
     assert.equal(code, 0, stdout + stderr)
     assert.equal(await readRows(host, 'db'), 'january february march may')
+    assert.equal(await readRows(host, 'solo'), 'january may')
   })
 })

@@ -3,6 +3,7 @@ import { must } from '#base/assert.js'
 import { unavailable } from '#base/errors.js'
 import { unlessAborted } from '#base/abort.js'
 import { describeOutcome } from '#cli/commands/swarm/recovery-text.js'
+import { addRecordedBackup } from '#manager/data/rules/recorded-backups.js'
 import { deploymentFaults } from '#manager/monitoring/problems/service-faults.js'
 import { standbyFaults } from '#manager/monitoring/problems/volume-faults.js'
 import { chooseBackups } from '#manager/stack-copies/recovery/begin-recovery.js'
@@ -20,7 +21,8 @@ import { isRecoveryActor } from '#model/backups/swarm-recovery.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
 import type { Control } from '#model/control.js'
 import { directoryLocationPrefix } from '#model/data/directory-location.js'
-import type { HeldCopy } from '#model/data/volume-copy.js'
+import type { RestoreOrder } from '#model/data/volume-restore.js'
+import type { HeldCopy, ListedBackup } from '#model/data/volume-copy.js'
 import type { NodeId } from '#model/ids.js'
 import type { Availability } from '#model/node.js'
 import { questions } from '#model/questions/questions.js'
@@ -51,6 +53,8 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
   /** The paths and volumes with files, by node. */
   let files: Record<string, string[]>
   let stagedIds: string[]
+  let volumeBackups: ListedBackup[]
+  let volumeOrders: RestoreOrder[]
   const settle = (ms = 15_000): Promise<void> => manager.pass(ms, 500)
   const findPlace = () => ({ ...access, clusterId: manager.store.view().list('cluster')[0]?.id ?? '' })
   const openCatalog = () => catalog.open(findPlace(), new AbortController().signal)
@@ -205,9 +209,13 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     held = {}
     files = {}
     stagedIds = []
+    volumeBackups = []
+    volumeOrders = []
     isStagingSlow = false
     manager.askNode = inJson(async (nodeId, kind, body) => {
       if (kind === questions.volumeCopies.kind) return { copies: held[nodeId] ?? [] }
+      if (kind === questions.volumeBackups.kind) return volumeBackups
+      if (kind === questions.volumeRestore.kind) volumeOrders.push(body as RestoreOrder)
       if ([questions.volumeRestore, questions.volumeStandby].some((one) => one.kind === kind)) return { isDone: true }
       if (kind === questions.filledVolumes.kind) return (files[nodeId] ?? []).filter((one) => !one.startsWith('/'))
       if (kind === questions.pathStates.kind && nodeId === 'new')
@@ -392,6 +400,63 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     await settle()
     assert.match(report().Stacks[0]?.Waits.join() ?? '', /shop_data on new already has files/i)
     assert.deepEqual(stagedIds, [])
+  })
+
+  describe('and a service outside them', () => {
+    let savedMs: number
+    const volumeOf = (timeMs: number): HeldCopy[] => [{ kind: 'volume', id: 'solo_data', path: '/v', timeMs }]
+    const addBackup = (ID: string, NodeID: string, timeMs: number): number => {
+      const made = { Time: new Date(timeMs).toISOString(), Bytes: 1, Foreign: false, Hostname: NodeID }
+      return volumeBackups.push({ ID, NodeID, ...made, Volumes: [{ Name: 'solo_data', Series: 'one' }] })
+    }
+
+    beforeEach(async () => {
+      await deploy('solo', {}, { labels: {} })
+      savedMs = manager.clock.nowMs()
+      const last = { repository: '/backups', secret: placeSecretName, series: 'one', id: 'own', timeMs: savedMs }
+      await manager.store.update((tx) => addRecordedBackup(tx, { nodeId: 'n1', volume: 'solo_data', last }, savedMs))
+      addBackup('own', 'n1', savedMs)
+      await settle(5_000)
+    })
+
+    it('replace no older volume that has files, until the user removes it', async () => {
+      held = { new: volumeOf(savedMs - 1_000) }
+      await restoreSwarm()
+      await settle()
+      assert.match(stateOf('solo'), /solo_data on new already has files.*restore solo_data --id solo_data --node new/)
+      assert.deepEqual(volumeOrders, [])
+      held = {}
+      await settle(40_000)
+      assert.equal(stateOf('solo'), 'app:1 on new')
+    })
+
+    it("do not let a twin's backup hide a volume that is newer than their own", async () => {
+      addBackup('of twin', 'twin', savedMs + 2_000)
+      held = { new: volumeOf(savedMs + 1_000).map((copy) => ({ ...copy, series: 'one' })) }
+      await restoreSwarm()
+      await settle()
+      assert.deepEqual([stateOf('solo'), volumeOrders], ['app:1 on new', []])
+    })
+
+    it('get the backup of the chosen swarm and moment', async () => {
+      const untilMs = savedMs + 3_000
+      addBackup('of twin', 'twin', savedMs + 2_000)
+      addBackup('later', 'n1', savedMs + 4_000)
+      await restoreSwarm({ untilMs })
+      await settle()
+      assert.deepEqual([stateOf('solo'), volumeOrders[0]?.recovery], ['app:1 on new', { knownMs: savedMs, untilMs }])
+    })
+
+    it('ask before a later backup replaces the volume of a node that has returned', async () => {
+      held = { n1: volumeOf(savedMs) }
+      await restoreSwarm({ isPaused: true })
+      addBackup('of next', 'n2', manager.clock.nowMs() + 1)
+      await bringBack('n1')
+      await setAvailability('new', 'active')
+      await settle()
+      assert.match(stateOf('solo'), /the newest copy in reach is backup of next/)
+      assert.deepEqual(volumeOrders, [])
+    })
   })
 
   describe('with newer data that no record names', () => {
