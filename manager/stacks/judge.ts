@@ -7,6 +7,7 @@ import { isStartingStatus, siteName, type Site } from '#model/monitoring/site.js
 import { NodeState } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { verdictLengthMax } from '#model/services/rollout-record.js'
+import { isAsleep } from '#model/services/sleep.js'
 import { waitingMaxMs } from '#model/services/start-limits.js'
 import {
   toFindings,
@@ -106,7 +107,15 @@ export function judge(tx: ReadTx, verdict: ServicesVerdict, look: Look): Judgeme
     })),
   ]
   const fault = all.find(({ origin }) => !origin) ?? all[0]
-  return fault ? failed(fault, findings) : { outcome: 'completed', message: changed.message, proof: findings as Proof }
+  if (fault) return failed(fault, findings)
+  const isScaledToZero = services.length > 0 && services.every(hasNoReplicas)
+  const proof = { ...findings, ...(isScaledToZero && { isScaledToZero }) } as Proof
+  return { outcome: 'completed', message: changed.message, proof }
+}
+
+/** A service that sleeps starts with the next request. */
+function hasNoReplicas({ spec }: Service): boolean {
+  return spec.mode.kind === 'replicated' && spec.mode.replicas === 0 && !isAsleep(spec)
 }
 
 function failed(

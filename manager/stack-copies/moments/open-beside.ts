@@ -21,7 +21,7 @@ import { describeStoppedServices } from '../restore/rollback-notes.js'
 import { listTooLargeToCopy } from '../restore/room-for-copies.js'
 import { startRestore } from '../rules/restores.js'
 import { withData } from '../rules/snapshot-parts.js'
-import { nameSavedData } from '../rules/snapshot-reach.js'
+import { hasDatabase, nameSavedData } from '../rules/snapshot-reach.js'
 import { momentIdOf, startSnapshot } from '../rules/snapshots.js'
 import { changeBytesMax } from '../../stacks/record.js'
 import { compareData, type NodeMoment } from './describe.js'
@@ -97,7 +97,7 @@ function withHeldSources({ description, snapshot }: NodeMoment): StackDescriptio
   return { ...description, data }
 }
 
-/** Keeps the groups whose nodes are up and have room for a copy. Throws if the room is enough for none. */
+/** Keeps the groups whose nodes are up and have room for a copy. Throws if the room is enough for none, or not for a database. */
 async function selectAvailable(deps: ChangeDeps, whole: StackDescription, signal: AbortSignal) {
   const nameAll = (groups: SavedGroup[]): string => listSome(nameSavedData(groups.flatMap(({ sources }) => sources)))
   const onLiveNodes = whole.data.filter(({ nodeId }) => {
@@ -108,9 +108,10 @@ async function selectAvailable(deps: ChangeDeps, whole: StackDescription, signal
   const reachable = onLiveNodes.length > 0 ? onLiveNodes : whole.data
   const tooLarge = await listTooLargeToCopy(deps, { description: withData(whole, reachable) }, signal)
   const fitting = reachable.filter((group) => !tooLarge.includes(group))
-  if (fitting.length === 0 && tooLarge[0])
+  const needed = fitting.length === 0 ? tooLarge : tooLarge.filter((group) => hasDatabase(whole, group))
+  if (needed[0])
     throw conflict(
-      `${tooLarge[0].nodeName} has no room for a copy of ${nameAll(tooLarge)}. Free some space there, or open a backup, which can go to any node`,
+      `${needed[0].nodeName} has no room for a copy of ${nameAll(needed)}. Free some space there, or open a backup, which can go to any node`,
     )
   const unreachable = whole.data.filter((group) => !reachable.includes(group))
   const omissions = [

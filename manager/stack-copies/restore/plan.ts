@@ -11,8 +11,6 @@ import { checkMayUseBackup } from '../../specs/access/saved-data.js'
 import { changeBytesMax } from '../../stacks/record.js'
 import { membersOf } from '../../stacks/rules/members.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-import { findDisplacedByRestore } from '../rules/snapshot-retention.js'
-import { momentIdOf } from '../rules/snapshots.js'
 import { listContents, placeNameOf, type DataGroup } from './contents.js'
 import { checkSnapshotNodes } from './from-snapshot.js'
 import { findHome } from './homes.js'
@@ -73,26 +71,8 @@ export async function planRestore(
   return {
     ...restoration,
     parts,
-    notes: [
-      ...new Set([
-        ...notes,
-        ...written.notes,
-        ...placer.notes,
-        ...ofMoves,
-        ...ofOthers,
-        ...describeDisplaced(before, order),
-      ]),
-    ],
+    notes: [...new Set([...notes, ...written.notes, ...placer.notes, ...ofMoves, ...ofOthers])],
   }
-}
-
-/** It has the only copy of the writes that an earlier restore has dropped, unless those are in old copies. */
-function describeDisplaced(tx: ReadTx, { kind, stack, backupId }: RestoreOrder): string[] {
-  const displaced = kind === 'rollback' || kind === 'restore' ? findDisplacedByRestore(tx, stack, backupId) : undefined
-  if (!displaced?.keptId) return []
-  return [
-    `the moment ${momentIdOf(displaced)} is deleted, because a stack keeps the replaced data of only five restores`,
-  ]
 }
 
 /** Frees the room of the stack's present tasks, and adds the tasks that its orchestrators would create. */

@@ -17,6 +17,7 @@ import { findRemovedStack } from '../rules/removed-stacks.js'
 import { findRunningRestore, replaceRestore } from '../rules/restores.js'
 import { chooseSnapshot, describeDefaultChoice, revisionOfSnapshot } from '../rules/snapshot-choice.js'
 import { confirmSnapshot } from '../rules/snapshot-losses.js'
+import { checkMayKeepReplaced } from '../rules/snapshot-retention.js'
 import { findSnapshotOf } from './from-snapshot.js'
 import { listMissingImages } from './missing-images.js'
 import { checkMayRestore, checkRestoreTurn, checkRights, checkStandaloneUsers } from './obstacles.js'
@@ -51,9 +52,10 @@ export async function planDataRollback(
   const running = describeRunningRollback(view, stack)
   if (running && (revision === 0 || revision === running.revision)) return running
   checkMayBegin(view, stack, actor)
-  const snapshot = chooseSnapshot(view, stack, revision)
-  // A node may have deleted its part unnoticed, in which case the second choice throws.
-  if (!(await confirmSnapshot(deps, snapshot))) chooseSnapshot(deps.store.view(), stack, revisionOfSnapshot(snapshot))
+  const recorded = chooseSnapshot(view, stack, revision)
+  // A node may have deleted its part unnoticed. The second choice then lacks that part, or throws.
+  const isWhole = await confirmSnapshot(deps, recorded)
+  const snapshot = isWhole ? recorded : chooseSnapshot(deps.store.view(), stack, revisionOfSnapshot(recorded))
   const plan = await planReturnTo(deps, snapshot, actor)
   return { ...plan, notes: [...(revision === 0 ? describeDefaultChoice(view, snapshot) : []), ...plan.notes] }
 }
@@ -71,6 +73,7 @@ export function checkMayBegin(tx: ReadTx, stack: string, actor: Actor): void {
 export async function planReturnTo(deps: ChangeDeps, snapshot: Returnable, actor: Actor): Promise<RestorePlan> {
   const view = deps.store.view()
   const { id, stack, description } = snapshot
+  checkMayKeepReplaced(view, stack)
   const planned = await planRestore(deps, rollbackOrderOf(stack, id, actor), description)
   const missing = listMissingImages(deps, snapshot)
   if (missing.length > 0) throw conflict(missing.join('\n'))
@@ -111,6 +114,7 @@ export function orderReturnTo(
 ): void {
   const { id } = summarize(tx, snapshot)
   if (id !== planId) throw outdatedPlan(planId, id)
+  checkMayKeepReplaced(tx, snapshot.stack)
   replaceRestore(tx, rollbackOrderOf(snapshot.stack, snapshot.id, actor), ids.objectId(), clock.nowMs())
 }
 

@@ -128,6 +128,8 @@ export function listGaps(tx: ReadTx, leftOut: readonly LeftOut[]): LeftOut[] {
   return leftOut.filter(({ service, target, reason }) => {
     const mounts = tx.byName('service', service)?.spec.task.container?.mounts ?? []
     const isReadOnly = mounts.some((mount) => mount.readOnly && cleanPath(mount.target) === target)
-    return !isReadOnly && ['remote', 'too-large', 'no-room', 'node-removed', 'not-permitted'].includes(reason)
+    return (
+      !isReadOnly && ['remote', 'too-large', 'no-room', 'node-removed', 'deleted', 'not-permitted'].includes(reason)
+    )
   })
 }

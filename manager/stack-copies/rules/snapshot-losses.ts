@@ -4,8 +4,9 @@ import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { runBackupJob } from './node-jobs.js'
+import { withLostPart } from './snapshot-parts.js'
 import { isUsedByRestore } from './snapshot-retention.js'
-import { listKeepers, listSnapshots, withLoss } from './snapshots.js'
+import { listKeepers, listSnapshots } from './snapshots.js'
 import type { Store } from '../../store/store.js'
 
 const answerTimeoutMs = 3_000
@@ -13,8 +14,8 @@ const answerTimeoutMs = 3_000
 type Deps = AskDeps & { store: Store }
 
 /**
- * Asks the nodes whether they still have these snapshots, because they do not report what they delete. Marks those as `gone`
- * that one lacks. Returns the ids of those that all have confirmed.
+ * Asks the nodes whether they still have these snapshots, because they do not report what they delete. Takes the parts out
+ * that they lack. Returns the ids of those that all have confirmed.
  */
 export async function confirmSnapshots(deps: Deps, snapshots: readonly StackSnapshot[]): Promise<Set<string>> {
   using limit = new TimeLimit(deps.clock, answerTimeoutMs, () => unavailable('the node does not answer'))
@@ -30,9 +31,9 @@ export async function confirmSnapshots(deps: Deps, snapshots: readonly StackSnap
   const confirmed = new Set<string>()
   for (const snapshot of snapshots) {
     const hasIt = (nodeId: string): boolean | undefined => held.get(`${nodeId} ${snapshot.stack}`)?.has(snapshot.keptId)
-    const lacking = listKeepers(snapshot).find(({ nodeId }) => hasIt(nodeId) === false)
-    if (lacking) await recordLoss(deps, snapshot.id, lacking.nodeName)
-    else if (listKeepers(snapshot).every(({ nodeId }) => hasIt(nodeId))) confirmed.add(snapshot.id)
+    for (const node of listKeepers(snapshot))
+      if (hasIt(node.nodeId) === false) await recordLoss(deps, snapshot.id, node)
+    if (listKeepers(snapshot).every(({ nodeId }) => hasIt(nodeId))) confirmed.add(snapshot.id)
   }
   return confirmed
 }
@@ -41,12 +42,11 @@ export async function confirmSnapshot(deps: Deps, snapshot: StackSnapshot): Prom
   return (await confirmSnapshots(deps, [snapshot])).has(snapshot.id)
 }
 
-function recordLoss({ store }: Deps, id: string, nodeName: string): Promise<void> {
+function recordLoss({ store }: Deps, id: string, node: { nodeId: string; nodeName: string }): Promise<void> {
   return store.update((tx) => {
     const present = tx.get('stackSnapshot', id)
-    const error = `${nodeName} has deleted it, for room or with a purged volume`
     if (present?.state === 'kept' && !isUsedByRestore(tx, present))
-      tx.update('stackSnapshot', withLoss(present, 'gone', error))
+      tx.update('stackSnapshot', withLostPart(present, node, 'deleted'))
   })
 }
 

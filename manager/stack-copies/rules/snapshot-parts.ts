@@ -3,7 +3,9 @@ import { listSome } from '#base/list-some.js'
 import type { SkippedSource } from '#model/backups/backup-jobs.js'
 import { listSavedMounts } from '#model/backups/saved-mounts.js'
 import type { LeftOut, SavedGroup, StackDescription } from '#model/backups/stack-backup.js'
+import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { listSkippedMounts } from './snapshot-contents.js'
+import { withLoss } from './snapshots.js'
 
 /** What a node says that has no room for any of its part. */
 export function skipAll({ data }: StackDescription, nodeId: string): SkippedSource[] {
@@ -42,14 +44,32 @@ export function explainLackOfRoom({ leftOut }: StackDescription): string {
   return names.length > 0 ? `the disk had no room for a copy of ${listSome(names)}` : ''
 }
 
-/** What is left of a snapshot without a node that was removed. Undefined if that is nothing, or a part of a cluster. */
-export function withoutNode(description: StackDescription, nodeId: string): StackDescription | undefined {
+/** What is left of a snapshot without a node's part. Undefined if that is nothing, or a part of a cluster. */
+export function withoutNode(
+  description: StackDescription,
+  nodeId: string,
+  reason: 'node-removed' | 'deleted',
+): StackDescription | undefined {
   const data = description.data.filter((group) => group.nodeId !== nodeId)
   const losesMember = description.data.some((group) => group.nodeId === nodeId && group.role)
   if (data.length === 0 || (losesMember && data.some(({ role }) => role))) return undefined
   const lost = listSkippedMounts(description, nodeId, skipAll(description, nodeId))
-  const leftOut = [...description.leftOut, ...lost.map((one) => ({ ...one, reason: 'node-removed' as const }))]
+  const leftOut = [...description.leftOut, ...lost.map((one) => ({ ...one, reason }))]
   return withData({ ...description, leftOut }, data)
+}
+
+/** The data on the other nodes may have no other copy, so it stays. A fork needs all of its data. */
+export function withLostPart(
+  snapshot: StackSnapshot,
+  { nodeId, nodeName }: Pick<SavedGroup, 'nodeId' | 'nodeName'>,
+  reason: 'node-removed' | 'deleted',
+): StackSnapshot {
+  const rest = snapshot.cause === 'fork' ? undefined : withoutNode(snapshot.description, nodeId, reason)
+  const error =
+    reason === 'deleted'
+      ? `${nodeName} has deleted it, for room or with a purged volume`
+      : `node ${nodeName} was removed`
+  return rest ? { ...snapshot, description: rest } : withLoss(snapshot, 'gone', error)
 }
 
 export function withData(description: StackDescription, data: SavedGroup[]): StackDescription {

@@ -3,7 +3,7 @@
  * that no spec shows, so this only words plans and advice. It never decides what is saved or restored.
  */
 import { listSavedMounts } from '#model/backups/saved-mounts.js'
-import type { StackDescription } from '#model/backups/stack-backup.js'
+import type { SavedGroup, StackDescription } from '#model/backups/stack-backup.js'
 import { isDatabaseDirectory } from '#model/data/data-writer.js'
 import { isDatabaseRoot } from '#model/data/databases.js'
 import { isSystemPath } from '#model/data/task-data.js'
@@ -78,6 +78,15 @@ export function listWrittenMounts({ task }: ServiceSpec): MountSpec[] {
 export function listSavedMountSources(description: StackDescription): Set<string> {
   const mounts = description.objects.services.flatMap((spec) => listSavedMounts(description, spec))
   return new Set(mounts.map(({ mount }) => mount.source))
+}
+
+/** Whether the group is known to have a database's files. */
+export function hasDatabase(description: StackDescription, group: SavedGroup): boolean {
+  const keepsDatabase = (spec: ServiceSpec): boolean =>
+    listSavedMounts(description, spec).some(
+      (one) => one.group === group && (isDatabaseDirectory(one.target) || isDatabaseRoot(spec, one.target)),
+    )
+  return group.role !== undefined || description.objects.services.some(keepsDatabase)
 }
 
 /** The names of a snapshot's volumes, and the paths of its directories, sorted. */

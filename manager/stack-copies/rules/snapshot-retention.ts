@@ -1,16 +1,19 @@
 /* Decides which snapshots may go before they expire. */
 import { must } from '#base/assert.js'
+import { conflict } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import { hourlySnapshotRules, listKept } from '#model/backups/retention.js'
 import { hasRestoreEnded } from '#model/backups/stack-restore.js'
 import type { SnapshotCause, StackSnapshot } from '#model/backups/stack-snapshot.js'
+import { describeTime } from '#model/monitoring/problem-text.js'
 import { isWorkingDeployment, type StoredRevision } from '#model/stacks/stack-record.js'
 import { isDropped, isRegular, listSnapshots } from './snapshots.js'
 import type { ReadTx } from '../../store/store.js'
 
+const replacedMax = 100
 /** The most that a stack keeps of each cause. Each has its description in the memory of every manager. */
-const keptMax: Partial<Record<SnapshotCause, number>> = { deployment: 100, request: 20 }
-/** The limit for each other cause and state. Replaced data shares no blocks. */
+const keptMax: Partial<Record<SnapshotCause, number>> = { deployment: 100, request: 20, rollback: replacedMax }
+/** The limit for each other cause and state. */
 const ofOthersMax = 5
 const expendableMax = 200
 
@@ -40,11 +43,6 @@ function findSnapshotBeforeFailures(tx: ReadTx, stack: string): StackSnapshot | 
 const isKeptForDeployment = ({ cause, state }: StackSnapshot): boolean => cause === 'deployment' && state === 'kept'
 
 function mayGo(tx: ReadTx, snapshot: StackSnapshot): boolean {
-  // The first rollback has the only copy of the writes that it has dropped, which its repetitions must not push out.
-  const firstRollback = listSnapshots(tx, snapshot.stack).find(
-    (one) => one.cause === 'rollback' && one.state === 'kept',
-  )
-  if (snapshot.id === firstRollback?.id) return false
   return !isUsedByRestore(tx, snapshot) && findSnapshotBeforeFailures(tx, snapshot.stack)?.id !== snapshot.id
 }
 
@@ -78,7 +76,7 @@ const isHourly = ({ cause }: StackSnapshot): boolean => cause === 'hourly'
 
 /** The hourly snapshots that their retention thins out, and the oldest others of a stack that has too many. */
 export function listSurplus(tx: ReadTx, stack: string): StackSnapshot[] {
-  const ended = listSnapshots(tx, stack).filter(({ state }) => state !== 'taking')
+  const ended = listSnapshots(tx, stack).filter((one) => one.state !== 'taking' && !hasReplacedData(one))
   return [...groupBy(ended, ({ cause, state }) => `${cause} ${state}`).values()].flatMap((alike) => {
     const { cause, state } = must(alike[0], 'a group has a member')
     if (cause === 'hourly' && state === 'kept') return listThinnedOut(alike).filter((one) => mayGo(tx, one))
@@ -87,10 +85,18 @@ export function listSurplus(tx: ReadTx, stack: string): StackSnapshot[] {
   })
 }
 
-/** The data of an earlier restore that has to go if one more restore, that of the snapshot `usedId`, keeps what it replaces. */
-export function findDisplacedByRestore(tx: ReadTx, stack: string, usedId: string): StackSnapshot | undefined {
-  const replaced = listSnapshots(tx, stack).filter(({ cause, state }) => cause === 'rollback' && state === 'kept')
-  return replaced.length < ofOthersMax ? undefined : replaced.find((one) => one.id !== usedId && mayGo(tx, one))
+/** It has the only copy of the writes that a restore has dropped. Those that a backup has replaced are in old copies. */
+const hasReplacedData = ({ cause, state, keptId }: StackSnapshot): boolean =>
+  cause === 'rollback' && state === 'kept' && keptId !== ''
+
+/** Replaced data never makes way for more of it, so its limit refuses the next return to a snapshot. */
+export function checkMayKeepReplaced(tx: ReadTx, stack: string): void {
+  const replaced = listSnapshots(tx, stack).filter(hasReplacedData)
+  if (replaced.length < replacedMax) return
+  const endMs = Math.min(...replaced.map(({ expiresAtMs }) => expiresAtMs))
+  throw conflict(
+    `stack ${stack} keeps the replaced data of ${replaced.length} restores, which is the limit. Wait until the first expires at ${describeTime(endMs)}, or open the moment with --as NAME`,
+  )
 }
 
 function listThinnedOut(hourly: readonly StackSnapshot[]): StackSnapshot[] {

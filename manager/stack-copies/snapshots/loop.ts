@@ -10,7 +10,7 @@ import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import type { WriteTx } from '../../store/store.js'
 import { isPassing } from '../rules/snapshot-check.js'
-import { withoutNode } from '../rules/snapshot-parts.js'
+import { withLostPart } from '../rules/snapshot-parts.js'
 import { isUsedByRestore, listSurplus } from '../rules/snapshot-retention.js'
 import { failWaiters, releaseWaiters, showProgress } from '../rules/snapshot-waiters.js'
 import { asNotTaken, dropSnapshot, listSnapshotNodes, withLoss } from '../rules/snapshots.js'
@@ -112,12 +112,9 @@ class SnapshotKeeper implements LoopHandler {
     this.loop.wakeWithin('expiry', leftMs, this.markDue)
     const removed = listSnapshotNodes(snapshot).find(({ nodeId }) => !store.view().get('node', nodeId))
     if (removed && snapshot.keptId !== '')
-      await this.updateInSameState(snapshot, (tx, present) => {
-        // The data on the other nodes may have no other copy. A fork needs all of its data.
-        const rest = present.cause === 'fork' ? undefined : withoutNode(present.description, removed.nodeId)
-        const error = `node ${removed.nodeName} was removed`
-        tx.update('stackSnapshot', rest ? { ...present, description: rest } : withLoss(present, 'gone', error))
-      })
+      await this.updateInSameState(snapshot, (tx, present) =>
+        tx.update('stackSnapshot', withLostPart(present, removed, 'node-removed')),
+      )
   }
 
   private async recordFailure(snapshot: StackSnapshot, thrown: unknown): Promise<void> {

@@ -17,6 +17,7 @@ export const leftOutReasons: Readonly<Record<LeftOutReason, string>> = {
   failed: 'it could not be saved',
   'no-room': 'its disk has no room for a copy',
   'node-removed': 'the node with its snapshot was removed',
+  deleted: 'its node has deleted that part of the snapshot, for room or with a purged volume',
   'not-permitted':
     'it belongs to another stack, or a symbolic link leads to it from a directory that a container writes',
 }

@@ -125,6 +125,7 @@ export type LeftOutReason =
   | 'too-large'
   | 'no-room'
   | 'node-removed'
+  | 'deleted'
   | 'not-permitted'
   | 'failed'
 

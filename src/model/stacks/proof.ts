@@ -32,6 +32,8 @@ export interface Findings {
   answering: number
   /** It may have sites, but the leader could not ask them. */
   isUnasked?: boolean
+  /** None of its services is meant to have a task. */
+  isScaledToZero?: boolean
 }
 
 declare const proven: unique symbol
@@ -115,6 +117,7 @@ export function sitesOf({ sites }: Findings): Site[] {
 /** `started, and its site answers; no data was checked`. A caller that has checked data says so with `data`. */
 export function describeProof(proof: Proof, data = 'no data was checked'): string {
   const { count, answering, isUnasked, sites } = proof
+  if (proof.isScaledToZero) return `started no task, because all its services are scaled to 0; ${data}`
   if (isUnasked) return `started; its sites were not asked, and ${data}`
   if (count === 0) return `started; it has no site, and ${data}`
   if (answering === count) return `started, and ${count === 1 ? 'its site answers' : 'its sites answer'}; ${data}`

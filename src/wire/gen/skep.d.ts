@@ -14500,6 +14500,9 @@ export namespace skep {
             /** Findings isUnasked. */
             isUnasked?: (boolean|null);
 
+            /** Findings isScaledToZero. */
+            isScaledToZero?: (boolean|null);
+
             /**
              * Creates a new Findings instance using the specified properties.
              * @param [properties] Properties to set
@@ -14543,6 +14546,9 @@ export namespace skep {
 
                 /** Findings isUnasked */
                 isUnasked?: (boolean|null);
+
+                /** Findings isScaledToZero */
+                isScaledToZero?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -22358,12 +22358,19 @@ export const skep = $root.skep = (() => {
             Findings.prototype.count = 0;
             Findings.prototype.answering = 0;
             Findings.prototype.isUnasked = null;
+            Findings.prototype.isScaledToZero = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Findings.prototype, "_isUnasked", {
                 get: $util.oneOfGetter($oneOfFields = ["isUnasked"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Findings.prototype, "_isScaledToZero", {
+                get: $util.oneOfGetter($oneOfFields = ["isScaledToZero"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -22387,6 +22394,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(24).uint32(message.answering);
                 if (message.isUnasked != null)
                     writer.uint32(32).bool(message.isUnasked);
+                if (message.isScaledToZero != null)
+                    writer.uint32(40).bool(message.isScaledToZero);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22451,6 +22460,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.isUnasked = reader.bool();
                             message._isUnasked = "isUnasked";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.isScaledToZero = reader.bool();
+                            message._isScaledToZero = "isScaledToZero";
                             continue;
                         }
                     }

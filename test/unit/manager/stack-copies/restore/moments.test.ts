@@ -1,8 +1,10 @@
 import { strict as assert } from 'node:assert'
 import { applyChanges } from '#manager/changes/apply.js'
+import { planDataRollback } from '#manager/stack-copies/restore/rollback-requests.js'
 import { removalIdOf } from '#manager/stack-copies/rules/removed-stacks.js'
 import { withoutNode } from '#manager/stack-copies/rules/snapshot-parts.js'
 import { dropSnapshot, listSnapshots } from '#manager/stack-copies/rules/snapshots.js'
+import type { ServiceSpec } from '#model/service.js'
 import { emptyChangeRequest } from '#model/stacks/change-plan.js'
 import { controlFixture } from '../../control/fixture.js'
 import { deployAndWrite, deployTwice, rollBack, shopOf } from './rollback-steps.js'
@@ -25,9 +27,9 @@ async function restore(world: World, id: string, stack = 'shop'): Promise<string
 }
 
 /** The database is on n1. The files are on n2, and their service may run elsewhere from the second revision on. */
-async function deploySpread(): Promise<World> {
+async function deploySpread(change = (spec: ServiceSpec) => spec): Promise<World> {
   const on = (node: string) => withTask({ Placement: { Constraints: [`node.id==${node}`] } })
-  const db = (version: number) => specOf('shop_db', `db:${version}`, ['shop_data'], on('n1'))
+  const db = (version: number) => change(specOf('shop_db', `db:${version}`, ['shop_data'], on('n1')))
   const files = specOf('shop_files', 'files', ['shop_files'])
   const world = await deployTwice([db(1), specOf('shop_files', 'files', ['shop_files'], on('n2'))], [db(1), files])
   await deployAndWrite(world, [db(2), files], 'wednesday')
@@ -47,15 +49,16 @@ describe('the return to a moment', () => {
     assert.deepEqual(await listIds(world), ['before-3'])
   })
 
-  it("says beforehand which earlier restore's data it pushes out", async () => {
+  it('keeps what each earlier restore has replaced, and is refused at the limit', async () => {
     await using world = await deployTwice()
-    for (let round = 0; round < 4; round++) await rollBack(world, 1)
-    assert.doesNotMatch(await readNotes(world, 'before-2'), /is deleted/)
-    await rollBack(world, 1)
-    assert.match(await readNotes(world, 'before-2'), /the moment before-4 is deleted/)
-    assert.match(await readNotes(world, 'before-4'), /the moment before-5 is deleted/)
-    await restore(world, 'before-4')
-    assert.deepEqual(await listIds(world), ['before-8', 'before-7', 'before-6', 'before-4', 'before-3', 'before-2'])
+    for (let round = 0; round < 6; round++) await rollBack(world, 1)
+    const expected = [8, 7, 6, 5, 4, 3, 2].map((number) => `before-${number}`)
+    assert.deepEqual(await listIds(world), expected)
+    const { meta: _, ...newest } = listSnapshots(world.view, 'shop').at(-1) ?? assert.fail()
+    await world.manager.store.update((tx) => {
+      for (let count = 6; count < 100; count++) tx.create('stackSnapshot', { ...newest, id: `more${count}` })
+    })
+    await assert.rejects(planOf(world, 'before-2'), /keeps the replaced data of 100 restores/)
   }).timeout(120_000)
 
   it('says beforehand that a service was scaled to 0', async () => {
@@ -64,6 +67,8 @@ describe('the return to a moment', () => {
     await deployAndWrite(world, [specOf('shop_db', 'db:2', ['shop_data'])], 'wednesday')
     for (const stack of ['shop', 'old'])
       assert.match(await readNotes(world, 'before-3', stack), new RegExp(`no task of ${stack}_db starts`))
+    const { stdout } = await runCommand(world, 'restore shop --at before-3 --yes')
+    assert.match(stdout, /^It started no task, because all its services are scaled to 0; no data was checked\.$/m)
   })
 
   it('says beforehand that it starts a stopped service', async () => {
@@ -106,11 +111,35 @@ describe('the return to a moment', () => {
     assert.match(outcome, /^failed: files: .* was removed from the swarm/)
   })
 
+  it('brings back the data of the other nodes after one has deleted its part', async () => {
+    await using world = await deploySpread()
+    world.keptOn('n2').sets.clear()
+    const { notes } = await planDataRollback(world.deps, 'shop', 2, admin)
+    assert.match(notes.join(), /shop_files stays as it is, because its node has deleted that part/)
+    assert.deepEqual((await world.control.listMoments('shop', admin)).moments[0]?.lacks, ['shop_files'])
+    const outcome = ['done', 'shop_db db:1 tuesday', 'shop_files files wednesday']
+    assert.deepEqual(await restore(world, 'before-3'), outcome)
+  })
+
+  it('opens no copy without room for the database', async () => {
+    const inDatabase = (spec: ServiceSpec): ServiceSpec => {
+      const container = spec.task.container ?? assert.fail()
+      const mounts = container.mounts.map((mount) => ({ ...mount, target: '/var/lib/mysql' }))
+      return spec.name === 'shop_db' ? { ...spec, task: { ...spec.task, container: { ...container, mounts } } } : spec
+    }
+    await using world = await deploySpread(inDatabase)
+    world.keptOn('n2').hasRoomForCopies = false
+    assert.match(await readNotes(world, 'before-3', 'old'), /old gets nothing of shop_files/)
+    world.keptOn('n2').hasRoomForCopies = true
+    world.keptOn('n1').hasRoomForCopies = false
+    await assert.rejects(planOf(world, 'before-3', 'old'), /has no room for a copy of shop_data/)
+  })
+
   it('is impossible once a member of a cluster was removed', async () => {
     await using world = await deployTwice()
     const { description } = listSnapshots(world.view, 'shop')[0] ?? assert.fail()
     const data = description.data.map((group) => ({ ...group, role: 'primary' as const }))
-    assert.equal(withoutNode({ ...description, data }, 'n2'), undefined)
+    assert.equal(withoutNode({ ...description, data }, 'n2', 'node-removed'), undefined)
   })
 
   it('leads to a copy once the removed stack has expired, and a deployment says that it deletes the snapshots', async () => {

@@ -167,13 +167,16 @@ describe("the leader's loop for snapshots", () => {
     assert.deepEqual([world.states(), world.countOnNodes()], [['0 failed', '2 kept'], 2])
   })
 
-  it('shows a snapshot as gone once a node lacks it, and deletes the rest', async () => {
+  it('keeps the rest of a snapshot when a node has deleted its part, and shows it as gone with the last', async () => {
     await using world = await startSpread()
     await world.deploy(upgrade)
+    const readState = async () => (await world.control.getRevision('shop', 2)).revision.snapshot?.state
     world.nodes.get('n1')?.sets.clear()
-    assert.equal((await world.control.getRevision('shop', 2)).revision.snapshot?.state, 'gone')
+    assert.equal(await readState(), 'kept')
     await world.settle()
-    assert.equal(world.countOnNodes(), 0)
+    assert.equal(world.countOnNodes(), 1)
+    for (const node of world.nodes.values()) node.sets.clear()
+    assert.equal(await readState(), 'gone')
   })
 
   it('keeps the rest of a snapshot when a node is removed, and shows it as gone with its last node', async () => {
