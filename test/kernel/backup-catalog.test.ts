@@ -174,6 +174,23 @@ describe('the catalog in a repository of restic', function () {
     host.restic(['check', '--read-data'])
   })
 
+  for (const [loss, lose] of [
+    ['missing', rmSync],
+    ['cut short', (pack: string) => truncateSync(pack, 1000)],
+  ] as const)
+    it(`stores the data of a pack that is ${loss} again, without a check before`, async () => {
+      const files = { 'data/file': randomBytes(2e6) }
+      host.saveData(host.writeTree(files))
+      assert.equal(await host.open().repairIndex(), false)
+      for (const pack of listPacks()) if (statSync(pack).size > 1e6) lose(pack)
+      host.beforeRestic('case "$*" in *index*) exit 1 ;; esac')
+      await assert.rejects(host.open().repairIndex(), { errorCode: 'repository-damaged' })
+      host.beforeRestic('')
+      assert.equal(await host.open().repairIndex(), true)
+      const id = host.saveData(host.writeTree(files))
+      host.restic(['restore', id, '--verify', '--target', join(host.folder, 'restored')])
+    })
+
   it('erases a backup from a repository that has no room to rewrite a pack', async () => {
     const { repository } = host.place
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=4m', 'tmpfs', repository])
@@ -257,11 +274,15 @@ describe('the catalog in a repository of restic', function () {
       for (const pack of listPacks()) if (statSync(pack).size > 1e6) rmSync(pack)
       host.restic(['rebuild-index'])
       await assert.rejects(loadImages(to, order, call), /cannot restore build/)
+      const reading = { ...order, isTest: true, storesNothing: true }
+      await assert.rejects(loadImages(to, reading, call), { kind: 'internal' })
       await loadImages(from, order, call)
       await assert.rejects(loadImages(from, { ...order, isTest: true }, call), /cannot restore build/)
       await saveImages(from, 'one', order, call)
       host.restic(['check'])
       await loadImages(from, { ...order, isTest: true }, call)
+      await loadImages(to, reading, call)
+      assert.deepEqual(to.images.list(), [])
       await loadImages(to, order, call)
       assert.equal(to.images.find('web:1').id, order.images[0]?.id)
     })

@@ -282,6 +282,18 @@ describe('a backup without room for a full copy', function () {
     await assert.rejects(host.backups.readThrough(order, call), { kind: 'internal', message: /^cannot read backup/ })
   })
 
+  it('says how much a busy directory of a second disk needs', async () => {
+    const second = join(host.top, 'second')
+    mountDisk(join(host.top, 'second-image'), second, { fileSystem: 'ext4', bytes: 200 * mebibyte })
+    const busy = join(second, 'busy')
+    mkdirSync(busy)
+    fill(join(busy, 'table'), 70)
+    await assert.rejects(
+      save([data, bound(busy)], () => runShell(busy, 'touch table')),
+      { ...noRoom, message: /^the backup needs 7\d.*MB for the files that are being written/ },
+    )
+  })
+
   it('has a directory and a file of a second disk that are larger than the first disk', async () => {
     const second = join(host.top, 'second: disk')
     mountDisk(join(host.top, 'second-image'), second, { fileSystem: 'ext4', bytes: 200 * mebibyte })

@@ -26,8 +26,9 @@ const dailyBytes = 1e9
 const partsMax = 30
 /** A little less than a day, so that each run of a daily schedule reads a share. */
 const dayMs = 20 * 3_600_000
+const lostPackPattern = /pack \w+: (does not exist|unexpected file size)/
 /** The index and the packs disagree. A download that fails gives other messages. */
-const staleIndexPattern = /pack \w+: (does not exist|unexpected file size)|not found in (index|repository)/
+const staleIndexPattern = new RegExp(`${lostPackPattern.source}|not found in (index|repository)`)
 
 /** Checks that the repository has all that its backups refer to, and reads the next share of the data if that is due. */
 export async function checkRepository({ checks, clock }: CheckDeps, repository: ResticRepository): Promise<void> {
@@ -49,6 +50,37 @@ export async function checkRepository({ checks, clock }: CheckDeps, repository: 
   if (!refusalPattern.test(end.messages) && /repository contains errors|LoadIndex returned errors/.test(end.messages))
     throw repositoryError('repository-damaged', repository.name, `: ${end.messages}`)
   throw repository.explain('check the repository', end)
+}
+
+/**
+ * Whether the index lists a pack that is missing or cut short. This is the first part of restic's check, which only lists
+ * the packs. The rest would take longer with each backup that the repository has.
+ */
+export async function hasLostPacks(repository: ResticRepository): Promise<boolean> {
+  let hasCompared = false
+  const end = await repository.attempt(['check', '--no-lock', '--with-cache'], {
+    stopAt: new RegExp(`${refusalPattern.source}|${lostPackPattern.source}`, 'i'),
+    onLine(line, stop) {
+      if (!line.startsWith('check snapshots')) return
+      hasCompared = true
+      stop()
+    },
+  })
+  if (lostPackPattern.test(end.messages)) return true
+  if (hasCompared || end.code === 0) return false
+  throw repository.explain('compare the packs with the index', end)
+}
+
+/** Throws `repository-damaged` if the index still lists a lost pack. Another backup may have repaired it meanwhile. */
+export async function dropLostPacks(repository: ResticRepository): Promise<void> {
+  if (!(await hasLostPacks(repository))) return
+  await rebuildIndex(repository)
+  if (await hasLostPacks(repository))
+    throw repositoryError(
+      'repository-damaged',
+      repository.name,
+      ': it has lost data that new backups would rely on, and its index cannot be rebuilt. Allow the credentials to delete files, and back up again',
+    )
 }
 
 /**

@@ -74,7 +74,8 @@ export interface ResticOptions {
   stopAt?: RegExp
   /** Gets each line of standard output that is JSON. */
   onJson?(value: unknown): void
-  onLine?(line: string): void
+  /** `stop` ends restic, which then has no exit code of success. */
+  onLine?(line: string, stop: () => void): void
 }
 
 export interface ResticEnd {
@@ -175,7 +176,7 @@ export async function runRestic(
     try {
       if (line.length > lineCharactersMax) throw internal('restic has printed too much: forget old snapshots')
       for (const whole of lines) {
-        onLine?.(whole)
+        onLine?.(whole, stop)
         if (/^(\{|\[[{\]])/.test(whole)) onJson?.(JSON.parse(whole))
       }
     } catch (thrown) {

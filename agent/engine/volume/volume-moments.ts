@@ -186,7 +186,6 @@ export class VolumeMoments {
     options: CaptureOptions = {},
   ): Promise<Moment> {
     const { volumes } = this.deps
-    // The volumes come first, so that a directory gets only the room that they leave.
     const names = [...volumeNames, ...bound.keys()]
     const limits = names
       .filter((name) => volumes.has(name) && maxPauseLabel in volumes.labelsOf(name))

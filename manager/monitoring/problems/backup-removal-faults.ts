@@ -1,5 +1,5 @@
 import { describeFailedRemoval } from '#model/backups/backup-removal.js'
-import { wholeSwarm } from '#model/backups/stack-backup-record.js'
+import { titleOf, wholeSwarm } from '#model/backups/stack-backup-record.js'
 import { swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { listRemovals } from '../../stack-copies/rules/backup-removals.js'
 import { retentionOf, undeletableRemedy } from '../../stack-copies/rules/retention.js'
@@ -9,7 +9,11 @@ import type { ReadTx } from '../../store/store.js'
 export function backupRemovalFaults(tx: ReadTx): Fault[] {
   const fault = { code: 'backup-not-removed', subject: swarmSubject, level: 'warning' } as const
   const failed = listRemovals(tx).filter(({ error }) => error !== '')
-  const faults: Fault[] = failed.map((one) => ({ ...fault, key: one.id, message: describeFailedRemoval(one) }))
+  const faults: Fault[] = failed.map((one) => ({
+    ...fault,
+    key: one.id,
+    message: describeFailedRemoval(one, titleOf(one.stack)),
+  }))
   if (tx.get('stackBackup', wholeSwarm)?.isExpiryRefused && retentionOf(tx) !== 'all')
     faults.push({
       ...fault,

@@ -69,7 +69,7 @@ function adviseGap(
       : `add "x-backup: {paths: {${name}: ${value}}}" to the Compose file`
   const ask = name.startsWith('/') || isOutside ? setPath('on') : 'give the volume "x-backup: on"'
   const remedies: Record<GapReason, string> = {
-    'too-large': `Make room in that node's data directory, or opt out with ${optOut}.`,
+    'too-large': `Mount its subdirectories one by one, or use another tool for it, and opt out with ${optOut}.`,
     'not-permitted': `Have an admin grant the volume, bind the link's target, or opt out with ${optOut}.`,
     'read-only': `To save it, ${ask}. To do without it, write off there.`,
     system: `Bind the directories with data by their own paths, and ${setPath('off')}.`,

@@ -6,7 +6,6 @@ import {
   type DrillResult,
   type DrillRun,
 } from '#model/backups/backup-drill.js'
-import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { isPlaced } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
@@ -19,6 +18,7 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import { cancelRestore } from '../rules/restores.js'
 import { listAllServices, listUsedNodeIds } from './copy.js'
 import type { Ending } from './ending.js'
+import { requestCheck } from '../rules/records.js'
 
 /*
  * A copy is removed in three steps: its services, then its volumes on each node, and then all else. Each step goes by the
@@ -60,12 +60,6 @@ export function beginRemoval(tx: WriteTx, stack: string, copy: string, ending: E
   cancelRestore(tx, copy, nowMs)
   for (const { id } of listAllServices(tx, copy)) tx.remove('service', id)
   if (tx.get('stack', copy)) removeStack(tx, copy)
-}
-
-/** Until a check has found what the repository has lost, no new backup stores that again. */
-function requestCheck(tx: WriteTx): void {
-  const record = tx.get('stackBackup', wholeSwarm)
-  if (record) tx.update('stackBackup', { ...record, checkedMs: 0 })
 }
 
 /** Whether a task or the restore could still create a volume on the node. */

@@ -2,7 +2,7 @@ import { conflict, notFound } from '#base/errors.js'
 import { placeSecretName } from '#model/backups/backup-place.js'
 import { describeFailedRemoval } from '#model/backups/backup-removal.js'
 import type { RequestedBackup, BackupRunJson } from '#model/backups/backup-runs.js'
-import { isRequested, wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
+import { isRequested, titleOf, wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
 import { listAllGroups } from '#model/backups/stack-backup.js'
 import { applySettings, overdueAtMs } from '#model/data/backup-schedule.js'
 import { findBackupPlace } from './place.js'
@@ -36,6 +36,12 @@ export function putRecord(tx: WriteTx, record: NewRecord): void {
   const old = tx.get('stackBackup', record.id)
   if (old) tx.update('stackBackup', { ...record, meta: old.meta })
   else tx.create('stackBackup', record)
+}
+
+/** Makes the check of the repository due, after a sign of damage. */
+export function requestCheck(tx: WriteTx): void {
+  const record = tx.get('stackBackup', wholeSwarm)
+  if (record) tx.update('stackBackup', { ...record, checkedMs: 0 })
 }
 
 const reasons = {
@@ -95,7 +101,7 @@ export function listBackupRuns(tx: ReadTx): BackupRunJson[] {
         Removals: removals.list.map((one) => ({
           ID: one.id,
           Stack: one.stack,
-          Error: one.error && describeFailedRemoval(one),
+          Error: one.error && describeFailedRemoval(one, titleOf(one.stack)),
         })),
       }),
       ...(last && {

@@ -2,9 +2,9 @@ import { kindOf, messageOf } from '#base/errors.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import { wholeSwarm, type LastStackBackup } from '#model/backups/stack-backup-record.js'
 import { listAllGroups, type LeftOut } from '#model/backups/stack-backup.js'
-import { repositoryError } from '#model/data/repository-faults.js'
 import { isOnlyRead } from '../rules/groups.js'
-import { errorLengthMax, recordTwin } from './outcomes.js'
+import { openRepository } from './open-repository.js'
+import { errorLengthMax } from './outcomes.js'
 import { listFailedMounts, listGaps } from './partial.js'
 import { stepOf, type Run, type RunOutcome } from './run.js'
 import { saveData, type GroupResult } from './save-data.js'
@@ -13,17 +13,13 @@ import { findBackupBlocker, surveyStack } from './survey.js'
 import { findSkipReason, listSkippedParts, toLeftOut, type IncludedData } from '../rules/stack-data.js'
 import { describeStackObjects } from '../rules/stack-objects.js'
 
-/** Throws if the repository cannot be used. It is opened first, so that no container is frozen in vain. */
-export async function backUp(run: Run, place: BackupPlace): Promise<RunOutcome> {
-  run.report(stepOf('opening the repository'))
-  const listing = await run.catalog.list().catch((thrown: unknown) => {
-    if (kindOf(thrown) !== 'notFound') throw thrown
-    throw repositoryError('repository-gone', place.repository, '. Mount its disk, or run "skep backup setup" again')
-  })
-  const { imageIds } = listing
-  await recordTwin(run.deps.store, listing)
+/** Throws if the repository cannot be used. */
+export async function backUp(given: Run, place: BackupPlace): Promise<RunOutcome> {
+  const { imageIds, hasLostData, failures } = await openRepository(given, place)
+  const run: Run = hasLostData ? { ...given, renews: 'all' } : given
   try {
-    return await (run.survey.stack === wholeSwarm ? backUpSwarm : backUpStack)(run, place, imageIds)
+    const outcome = await (run.survey.stack === wholeSwarm ? backUpSwarm : backUpStack)(run, place, imageIds)
+    return { ...outcome, failures: [...failures, ...outcome.failures] }
   } catch (thrown) {
     // The repository has lost a snapshot to which the backup refers.
     if (kindOf(thrown) !== 'conflict' || !run.mayRefer) throw thrown

@@ -1,9 +1,10 @@
 import { errorCodeOf, kindOf, messageOf } from '#base/errors.js'
 import type { BackupCatalog } from '#model/backups/backup-catalog.js'
 import type { BackupRemoval } from '#model/backups/backup-removal.js'
+import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import type { StackDescription } from '#model/backups/stack-backup.js'
 import type { WriteTx } from '../../store/store.js'
-import { checkBackupsUnprotected, updateRemovals } from '../rules/backup-removals.js'
+import { checkBackupsUnprotected, retryRemovals, updateRemovals } from '../rules/backup-removals.js'
 import { rewriteVolumeBackups } from '../rules/place.js'
 import { requestBackups } from '../rules/records.js'
 import { errorLengthMax } from './outcomes.js'
@@ -31,12 +32,13 @@ export async function removeBackups(
     const partIds = [...new Set([...given.partIds, ...(await catalog.findRemovedParts(given))])]
     await update({ partIds })
     await catalog.removeRecords(given)
-    const remaining = await readNewest(catalog, given.stack)
+    const remaining = given.stack === wholeSwarm ? undefined : await readNewest(catalog, given.stack)
     await store.update((tx) => fallBack(tx, { ...given, partIds }, remaining))
     await catalog.eraseParts(partIds)
     await store.update((tx) => {
       // What was refused before has either been asked for again, or is no longer wanted.
       updateRemovals(tx, (all) => all.filter((one) => one.id !== given.id && !one.isGivenUp))
+      retryRemovals(tx)
       // The last state of the swarm may still have a removed stack, for whose data a recovery would wait.
       requestBackups(tx, [], () => false, clock.nowMs())
     })
@@ -71,9 +73,12 @@ function fallBack(tx: WriteTx, { stack, backupIds, partIds }: BackupRemoval, rem
     last: { wholeAtMs: _, ...last },
     ...record
   } = present
+  const heldIds = last.heldIds.filter((one) => !gone.has(one))
+  // The newest backup of the swarm's state is never removed.
+  if (stack === wholeSwarm) return tx.update('stackBackup', { ...record, last: { ...last, heldIds } })
   if (!remaining) return tx.update('stackBackup', record)
   const { id, timeMs, revision, bytes, data, readOnlyData = [], images, leftOut, isPartial, wholeAtMs } = remaining
-  const kept = { ...last, heldIds: last.heldIds.filter((one) => !gone.has(one)), ...(isPartial && { wholeAtMs }) }
+  const kept = { ...last, heldIds, ...(isPartial && { wholeAtMs }) }
   if (!backupIds.includes(last.id)) return tx.update('stackBackup', { ...record, last: kept })
   tx.update('stackBackup', {
     ...record,

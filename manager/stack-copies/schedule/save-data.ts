@@ -12,6 +12,7 @@ import { volumeLocationId } from '#model/data/volume-location.js'
 import { stampField } from '#model/data/volume-stamp.js'
 import { NodeState } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
+import { deepEqual } from '#model/schema/equality.js'
 import { cleanPath } from '#model/data/task-data.js'
 import { stackOf } from '../../stacks/rules/members.js'
 import { explainActivity } from '../../stacks/rules/operations/activity-text.js'
@@ -26,10 +27,11 @@ import {
   listUsers,
   type Group,
 } from '../rules/groups.js'
+import { selectSources, splitGroup } from '../rules/group-parts.js'
 import { runOnNode, stepOf, type Run } from './run.js'
 import { addRecordedBackup } from '../../data/rules/recorded-backups.js'
 import type { ReadTx } from '../../store/store.js'
-import { findSavedGroup, findSkipReason, type IncludedData } from '../rules/stack-data.js'
+import { findSavedGroup, findSkipReason, toLeftOut, type IncludedData } from '../rules/stack-data.js'
 
 export interface GroupResult {
   group: Group
@@ -54,25 +56,58 @@ const pathLengthMax = 1_000
  */
 export async function saveData(run: Run, isOvertaken: () => boolean): Promise<GroupResult[]> {
   const groups = groupData(run.survey.included, run.survey.schedule)
-  const results = new Map<Group, GroupResult>()
+  const results = new Map<Group, GroupResult[]>()
   // The time of a group may come while the others are saved.
   for (const group of [...groups, ...groups]) {
     if (results.has(group) || isCurrent(run, group) || isOvertaken()) continue
-    try {
-      results.set(group, await saveGroup(run, group))
-    } catch (thrown) {
-      run.signal.throwIfAborted()
-      const earlier = referToEarlier(run, group)
-      const saved = earlier.saved.map((one): SavedGroup => (one.role ? { ...one, role: 'away' } : one))
-      const isSkipped = (one: IncludedData): boolean =>
-        ['remote', 'system', 'read-only'].includes(findSkipReason(run.last, one) ?? '')
-      // No service has changed the paths that it only reads, and a node that is down is a problem of its own.
-      const isAway = run.deps.store.view().get('node', group.nodeId)?.status.state === NodeState.down
-      const hasNoData = group.mounts.every(isSkipped) || (isAway && isOnlyRead(group))
-      results.set(group, hasNoData ? earlier : { ...earlier, saved, failure: explainFailure(group, thrown) })
-    }
+    const whole = await tryGroup(run, group)
+    const mayBeOfOneSource = whole.failure && !hindersEverySource(whole.failure) && !isOvertaken()
+    results.set(group, (mayBeOfOneSource ? await saveSoundParts(run, group) : undefined) ?? [whole])
   }
-  return groups.map((group) => results.get(group) ?? referToEarlier(run, group))
+  return groups.flatMap((group) => results.get(group) ?? referToEarlier(run, group))
+}
+
+async function tryGroup(run: Run, group: Group): Promise<GroupResult> {
+  try {
+    return await saveGroup(run, group)
+  } catch (thrown) {
+    run.signal.throwIfAborted()
+    const earlier = referToEarlier(run, group)
+    const saved = earlier.saved.map((one): SavedGroup => (one.role ? { ...one, role: 'away' } : one))
+    const isSkipped = (one: IncludedData): boolean =>
+      ['remote', 'system', 'read-only'].includes(findSkipReason(run.last, one) ?? '')
+    // No service has changed the paths that it only reads, and a node that is down is a problem of its own.
+    const isAway = run.deps.store.view().get('node', group.nodeId)?.status.state === NodeState.down
+    const hasNoData = group.mounts.every(isSkipped) || (isAway && isOnlyRead(group))
+    return hasNoData ? earlier : { ...earlier, saved, failure: explainFailure(group, thrown) }
+  }
+}
+
+/** A fault of the node or the repository. After a freeze that has timed out, more attempts would stop the task again. */
+function hindersEverySource(failure: unknown): boolean {
+  return ['unavailable', 'deadline', 'exhausted'].includes(kindOf(failure)) || errorCodeOf(failure) === 'pause-limit'
+}
+
+/**
+ * Tries each part of a group that has failed, and then saves those that work from one moment. Undefined if the group has
+ * failed as a whole.
+ */
+async function saveSoundParts(run: Run, group: Group): Promise<GroupResult[] | undefined> {
+  const { database, others } = splitGroup(group)
+  const parts = database ? [database, ...others] : others
+  if (parts.length < 2) return undefined
+  const tried: GroupResult[] = []
+  for (const part of parts) {
+    const result = await tryGroup(run, part)
+    if (result.failure && (part === database || hindersEverySource(result.failure))) return undefined
+    // skep cannot be sure that a database has no files there, so it never gets them from an earlier moment.
+    tried.push(result.failure && database ? { ...result, saved: [] } : result)
+  }
+  const sound = tried.filter(({ failure }) => !failure)
+  if (sound.length < 2) return sound.length === 1 ? tried : undefined
+  const names = sound.flatMap((one) => one.group.sources.map(({ name }) => name))
+  const together = await tryGroup(run, selectSources(group, names))
+  return together.failure ? undefined : [together, ...tried.filter(({ failure }) => failure)]
 }
 
 function isCurrent({ last, renews, survey, deps }: Run, group: Group): boolean {
@@ -131,6 +166,9 @@ function readSources(
   result: ResultOf<'save'>,
 ): { saved: SavedSource[]; skipped: SkippedSource[] } {
   const [saved, skipped]: [SavedSource[], SkippedSource[]] = [[], []]
+  const wasSaved = (one: IncludedData): boolean =>
+    findSavedGroup(last, one) !== undefined ||
+    last?.leftOut.some((left) => deepEqual(left, toLeftOut(one, 'failed'))) === true
   for (const source of group.sources) {
     const { name } = source
     const mounts = group.mounts.filter((mount) => mount.source.name === name)
@@ -144,7 +182,7 @@ function readSources(
       for (const part of result.skipped.filter((one) => partWithin(name, one.name)).slice(0, skippedPartsMax))
         skipped.push({ nodeId: group.nodeId, name: part.name.slice(0, pathLengthMax), reason: part.reason })
     } else if (!reason) throw internal(`the node has neither saved ${source.path ?? name} nor said why`)
-    else if ((reason === 'too-large' || reason === 'not-permitted') && mounts.some((one) => findSavedGroup(last, one)))
+    else if ((reason === 'too-large' || reason === 'not-permitted') && mounts.some(wasSaved))
       // Backups without it would otherwise push out those that have it.
       throw conflict(
         `${source.path ?? name} has had backups, but now ${leftOutReasons[reason]}. Fix that, or turn its backups off with "x-backup"`,

@@ -20,6 +20,8 @@ export interface BackupContentsBackend {
   /** Throws `notFound` unless backups are set up. */
   findPlace(): Promise<BackupPlace>
   listStacks(): string[]
+  /** The ids of restic's snapshots with data that a volume has lost since. */
+  listSnapshotsBeforeLosses(): string[]
   /** Throws `forbidden` with the grants that the stack lacks today to mount this for reading. */
   checkMayRead(stack: string, service: string, mount: MountSpec): void
 }
@@ -70,8 +72,10 @@ const listBackups: CatalogHandler = async ({ backupContents }, exchange, catalog
   const backups = listBackupsAsJson(listing).filter(({ Stack }) => isShown(Stack))
   const saved = new Set(backups.map(({ Stack }) => Stack))
   const present = readSentPlace(exchange) ? [] : backupContents.listStacks().filter(isShown)
+  const snapshotIds = readSentPlace(exchange) ? [] : backupContents.listSnapshotsBeforeLosses()
+  const beforeLoss = snapshotIds.length > 0 ? await catalog.listBackupsWith(snapshotIds) : []
   exchange.json(200, {
-    Backups: backups,
+    Backups: backups.map((one) => (beforeLoss.includes(one.ID) ? { ...one, BeforeLoss: true } : one)),
     StacksWithout: present.filter((stack) => !saved.has(stack)),
     ...(warnings.length > 0 && { Warnings: warnings }),
   } satisfies BackupList)

@@ -2,6 +2,7 @@ import type { BackupContentsBackend } from '#api/backups/contents.js'
 import { must } from '#base/assert.js'
 import { withTimeout, type Clock } from '#base/clock.js'
 import { notFound, unavailable } from '#base/errors.js'
+import { listSnapshotsBeforeLosses } from '#manager/stack-copies/rules/held-backups.js'
 import { findBackupPlace } from '#manager/stack-copies/rules/place.js'
 import type { Manager } from '#manager/manager.js'
 import { checkMayReadSavedMount } from '#manager/specs/access/saved-data.js'
@@ -37,6 +38,7 @@ export function backupContentsBackend(
       const stacks = new Set(tx.list('service').flatMap(({ spec }) => spec.labels[stackLabel] || []))
       return [...stacks].filter((stack) => !isDrillCopy(tx, stack))
     },
+    listSnapshotsBeforeLosses: () => listSnapshotsBeforeLosses(view()),
     checkMayRead: (...use) => checkMayReadSavedMount(view(), ...use),
   }
 }

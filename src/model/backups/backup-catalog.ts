@@ -44,6 +44,11 @@ export interface BackupCatalog {
   /** What one nightly check reads, and what a restore of each of these backups does. */
   measureDownloads(backupIds: readonly string[]): Promise<{ checkBytes: number; backupBytes: number[] }>
   list(): Promise<CatalogListing>
+  /**
+   * restic stores no data that its index lists. So this takes lost packs out of the index, and returns whether there were
+   * any. After an error, a new backup may lack data.
+   */
+  repairIndex(): Promise<boolean>
   /** Throws `conflict` unless the repository has all its snapshots and images. */
   saveStack(description: StackDescription): Promise<StackBackup>
   /** With `mayReuse`, a description that this host has just read is not fetched again. */
@@ -66,11 +71,13 @@ export interface BackupCatalog {
    * what failed backups have uploaded, even if nothing has expired.
    */
   checkAndExpire(keptIds: readonly string[], options?: { isFull?: boolean; retention?: Retention }): Promise<void>
+  /** The ids of the backups that have one of these snapshots of data. */
+  listBackupsWith(snapshotIds: readonly string[]): Promise<string[]>
   /** The snapshots of data, and the images, that no backup but those of the removal needs. */
   findRemovedParts(removal: BackupRemoval): Promise<string[]>
   /** Afterwards the backups are no longer listed, but their data is still there. */
   removeRecords(removal: BackupRemoval): Promise<void>
-  /** Deletes these parts, unless a backup needs them, and every byte that no snapshot uses. */
+  /** Deletes these parts, unless a backup needs them, and every byte that no snapshot uses. The error names the damaged backups that prevent that. */
   eraseParts(partIds: readonly string[]): Promise<void>
 }
 

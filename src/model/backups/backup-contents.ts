@@ -17,6 +17,8 @@ export interface ListedBackup {
   Lacks?: string[]
   /** Set if a twin of this swarm has made it. */
   Twin?: boolean
+  /** Set if it has the last data of a volume from before a known loss. */
+  BeforeLoss?: boolean
 }
 
 export interface BackupList {

@@ -167,10 +167,17 @@ export interface BackupJobs {
   }
   /** The node must have the images. */
   saveImages: { order: RepositoryAccess & { images: SavedImage[] }; result: Record<string, never> }
-  /** Loads those that the node lacks, without taking a name from another image. */
-  /** A test also reads the images that the node has, because a new host would not. */
+  /**
+   * Loads those that the node lacks, without taking a name from another image. A test also reads the images that the node
+   * has, because a new host would not. With `storesNothing`, it only reads them all.
+   */
   loadImages: {
-    order: RepositoryAccess & { stack: string; images: SavedImage[]; isTest?: boolean | undefined }
+    order: RepositoryAccess & {
+      stack: string
+      images: SavedImage[]
+      isTest?: boolean | undefined
+      storesNothing?: boolean | undefined
+    }
     result: Record<string, never>
   }
 }

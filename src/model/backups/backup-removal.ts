@@ -7,6 +7,7 @@ export const backupControlSince = '0.6.0'
 export const removedBackupsMax = 500
 
 export interface RemovalRequest {
+  /** Or `wholeSwarm`. */
   stack: string
   /** Whole ids. */
   backupIds: string[]
@@ -35,7 +36,7 @@ export interface RemovalJson {
   Error: string
 }
 
-export function describeFailedRemoval({ stack, error, isGivenUp }: BackupRemoval): string {
+export function describeFailedRemoval({ error, isGivenUp }: BackupRemoval, title: string): string {
   const rest = isGivenUp ? '' : ' It is tried again each night.'
-  return `The removal of backups of ${stack} has failed. ${asSentence(error)}${rest}`
+  return `The removal of backups of ${title} has failed. ${asSentence(error)}${rest}`
 }

@@ -7,6 +7,11 @@ import type { Authored } from './twin-swarms.js'
 /** Stands for the swarm's state and the services outside stacks, wherever a stack is named. No stack has this name. */
 export const wholeSwarm = '.swarm'
 
+export const titleOf = (stack: string): string => (stack === wholeSwarm ? 'the swarm' : stack)
+
+/** The repository has the backups of the swarm's state under an empty name. */
+export const recordStackOf = (stack: string): string => (stack === wholeSwarm ? '' : stack)
+
 /** How the backups of a stack fare. It exists while the swarm has a place for backups, and the stack wants them. */
 export interface StackBackupRecord {
   /** The stack's name, or `wholeSwarm`. */

@@ -166,7 +166,13 @@ export const backupJobShapes: {
   },
   saveImages: { order: complete<OrderOf<'saveImages'>>({ ...access, images }), result: empty },
   loadImages: {
-    order: complete<OrderOf<'loadImages'>>({ ...access, stack: text, images, isTest: maybe(flag) }),
+    order: complete<OrderOf<'loadImages'>>({
+      ...access,
+      stack: text,
+      images,
+      isTest: maybe(flag),
+      storesNothing: maybe(flag),
+    }),
     result: empty,
   },
 }

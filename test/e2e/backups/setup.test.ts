@@ -94,7 +94,7 @@ volumes:
     const refusal = await readRefusal(manager, 'backup', 'now', 'shop')
     assert.match(refusal, /The backup of shop has failed. The repository \S+ is gone/)
     await createCheapRepository(pathOf('repository'))
-    const output = await followAdvice(manager, refusal, 'back-up.ts: backup setup', { add: argumentsFor() })
+    const output = await followAdvice(manager, refusal, 'open-repository.ts: backup setup', { add: argumentsFor() })
     assert.match(output, /Backed up shop as/)
   })
 })

@@ -587,7 +587,12 @@ export function fakeDeps(): FakeDeps {
     build: new FakeBuild(),
     networks: new FakeNetworks(),
     volumes: new FakeVolumes(),
-    backupContents: { findPlace: noState, listStacks: noState, checkMayRead: noState },
+    backupContents: {
+      findPlace: noState,
+      listStacks: noState,
+      listSnapshotsBeforeLosses: noState,
+      checkMayRead: noState,
+    },
     openCatalog: () => {
       throw new Error('this test has no repository')
     },

@@ -9,7 +9,7 @@ import { nextRecord, putRecord } from '#manager/stack-copies/rules/records.js'
 import { tableNames } from '#manager/store/tables.js'
 import type { BackupDrill, DrillPhase, DrillResult } from '#model/backups/backup-drill.js'
 import type { OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
-import type { LeftOut } from '#model/backups/stack-backup.js'
+import type { LeftOut, SavedImage } from '#model/backups/stack-backup.js'
 import { newestContainerField } from '#model/containers/container-spec.js'
 import type { AskNode } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -30,6 +30,7 @@ interface Options {
   web?: ServiceParts
   savedBytes?: number
   leftOut?: LeftOut[]
+  images?: SavedImage[]
 }
 
 /** A leader with one scripted node, and a backup of the stack `shop`, whose `web` depends on its `db`. */
@@ -41,6 +42,8 @@ export class DrilledSwarm implements AsyncDisposable {
   checkResult: ResultOf<'check'> = { exitCode: 0, output: '' }
   /** While it is set, the node fails to read a backup through. */
   readFailure: Error | undefined
+  /** While it is set, the node fails to read images that it does not store. */
+  imageFailure: Error | undefined
   /** What the sealed routes of the copy answer. */
   status = 200
   /** The node answers nothing in this phase, until the leader changes. */
@@ -145,7 +148,7 @@ export class DrilledSwarm implements AsyncDisposable {
     }
   }
 
-  private async saveBackup({ db, web, savedBytes = databaseBytes, leftOut = [] }: Options): Promise<void> {
+  private async saveBackup({ db, web, savedBytes = databaseBytes, leftOut = [], images = [] }: Options): Promise<void> {
     const { store, clock } = this.manager
     const container = {
       Mounts: [{ Source: 'shop_data', Target: '/data' }],
@@ -156,7 +159,11 @@ export class DrilledSwarm implements AsyncDisposable {
       stackService('web', { service: { Skep: { DependsOn: [{ Service: 'shop_db' }] } }, ...web }),
     ]
     const secrets = [{ name: 'shop_key', labels: ofShop, data: new Uint8Array(1) }]
-    const description = { ...describeShop({ services, secrets }, [{ name: 'shop_data', bytes: savedBytes }]), leftOut }
+    const description = {
+      ...describeShop({ services, secrets }, [{ name: 'shop_data', bytes: savedBytes }]),
+      leftOut,
+      images,
+    }
     const place = { repository: '/backups', credentials: 'RESTIC_PASSWORD=x\n', clusterId: 'cluster', key: 'key' }
     const { id } = await this.catalog.open(place, new AbortController().signal).saveStack(description)
     await this.manager.create('shop_db', { labels: { ...ofShop, ...db?.labels } })
@@ -201,6 +208,8 @@ export class DrilledSwarm implements AsyncDisposable {
     if (kind === 'stage')
       for (const { to, labels } of (order as OrderOf<'stage'>).targets) this.volumes.set(to.name, labels?.[stackLabel])
     if (kind === 'readThrough' && this.readFailure) throw this.readFailure
+    if (kind === 'loadImages' && (order as OrderOf<'loadImages'>).storesNothing && this.imageFailure)
+      throw this.imageFailure
     if (kind !== 'check') return { kept: [] }
     this.checks.push((order as OrderOf<'check'>).command)
     return this.checkResult

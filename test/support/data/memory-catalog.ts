@@ -11,6 +11,7 @@ import {
   type CatalogRecord,
 } from '#model/backups/catalog-record.js'
 import { listExpired } from '#model/backups/retention.js'
+import { recordStackOf } from '#model/backups/stack-backup-record.js'
 import type { StackDescription } from '#model/backups/stack-backup.js'
 
 interface Entry extends CatalogRecord {
@@ -33,6 +34,8 @@ export class MemoryCatalog {
   readonly unrecorded: UnrecordedData[] = []
   /** The `keptIds` of each call of `checkAndExpire`. */
   readonly expiries: (readonly string[])[] = []
+  /** Whether the index lists a pack that is gone. */
+  hasLostPack = false
   deleteRight: DeleteRight = 'all'
   /** While it is set, `eraseParts` fails with it. */
   eraseFailure: Error | undefined
@@ -90,6 +93,8 @@ export class MemoryCatalog {
         checkBytes: listOwn().reduce((sum, { bytes }) => sum + bytes, 0),
         backupBytes: ids.map((id) => listOwn().find((one) => one.id === id)?.bytes ?? 0),
       }),
+      listBackupsWith: async (ids) =>
+        listOwn().flatMap(({ id, snapshotIds }) => (snapshotIds.some((one) => ids.includes(one)) ? id : [])),
       findRemovedParts: async (removal) => {
         const needed = listOwn().flatMap((one) => (isRemoved(one, removal) ? [] : one.snapshotIds))
         return listOwn().flatMap(({ snapshotIds }) => snapshotIds.filter((id) => !needed.includes(id)))
@@ -107,6 +112,12 @@ export class MemoryCatalog {
         ...toListing(listOwn(), this.imageIds, place.recoveredAtMs),
         ...(this.unrecorded.length > 0 && { unrecorded: this.unrecorded }),
       }),
+      repairIndex: async () => {
+        if (!this.hasLostPack) return false
+        this.checkMayDelete()
+        this.hasLostPack = false
+        return true
+      },
       saveStack: async (description) => toStackBackup(save(summarizeStack(description), description)),
       readStack: async (id) => read(id) as StackDescription,
       async saveSwarm(file, timeMs, images, snapshotIds) {
@@ -130,7 +141,7 @@ export class MemoryCatalog {
 }
 
 function isRemoved(entry: Entry, { stack, backupIds }: BackupRemoval): boolean {
-  return entry.stack === stack && backupIds.includes(entry.id)
+  return entry.stack === recordStackOf(stack) && backupIds.includes(entry.id)
 }
 
 function refuseSnapshot(id: string): never {

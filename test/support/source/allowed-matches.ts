@@ -30,8 +30,9 @@ export const foreignMatches: Record<string, Places> = {
     'src/model/monitoring/problem-text.ts': 1,
   },
   restic: {
+    'agent/data/backups/catalog/damaged-records.ts': 1,
     'agent/data/backups/dead-locks.ts': 1,
-    'agent/data/backups/repository-checks.ts': 3,
+    'agent/data/backups/repository-checks.ts': 4,
     'agent/data/backups/repository.ts': 13,
     'agent/data/backups/restic.ts': 3,
     'agent/data/backups/download.ts': 1,

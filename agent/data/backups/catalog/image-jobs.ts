@@ -102,12 +102,13 @@ export async function loadImages(deps: ImageJobDeps, order: OrderOf<'loadImages'
   let repository: ResticRepository | undefined
   let parts: TaggedSnapshot[] | undefined
   for (const image of order.images) {
-    if (order.isTest || !hasImage(store, image)) {
+    const isOnlyRead = order.storesNothing || hasImage(store, image)
+    if (order.isTest || !isOnlyRead) {
       repository ??= await ResticRepository.prepare(deps, { ...order, ...call })
       parts ??= listWholeParts(listRuns(await listSnapshots(repository)))
-      await loadImage(store, repository, image, parts, call)
+      await loadImage(isOnlyRead ? undefined : store, repository, image, parts, call)
     }
-    await keepRestoredImage(store, image, order.stack)
+    if (!order.storesNothing) await keepRestoredImage(store, image, order.stack)
   }
 }
 
@@ -122,8 +123,9 @@ function registryNameOf({ name, digest }: SavedImage): Reference | undefined {
   return digest === undefined ? undefined : parseReference(`${splitReference(name).name}@${digest}`)
 }
 
+/** Without a store, it only reads the image. */
 async function loadImage(
-  store: ImageStore,
+  store: ImageStore | undefined,
   repository: ResticRepository,
   image: SavedImage,
   parts: readonly TaggedSnapshot[],
@@ -139,7 +141,7 @@ async function loadImage(
     try {
       const archive = readArchive(repository, snapshot, call)
       // restic verifies what it reads.
-      if (hasImage(store, image)) return await finished(Readable.from(archive).resume())
+      if (!store) return await finished(Readable.from(archive).resume())
       return await loadImageForServices(store, archive, wanted, call.signal)
     } catch (thrown) {
       call.signal.throwIfAborted()

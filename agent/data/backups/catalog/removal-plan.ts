@@ -1,11 +1,12 @@
 import type { BackupRemoval } from '#model/backups/backup-removal.js'
+import { recordStackOf } from '#model/backups/stack-backup-record.js'
 import { imageTag, listNeededParts, partIdOf, type Inventory, type StoredRecord } from './inventory.js'
 
 type Wanted = Pick<BackupRemoval, 'stack' | 'backupIds'>
 
 /** The ids come from a user, so they reach only the records of the stack that was named. */
 export function listRemovedRecords({ records }: Inventory, { stack, backupIds }: Wanted): StoredRecord[] {
-  return records.filter((record) => record.kind === 'stack' && record.stack === stack && backupIds.includes(record.id))
+  return records.filter((record) => record.stack === recordStackOf(stack) && backupIds.includes(record.id))
 }
 
 /** The data and images that no other backup needs. */
@@ -14,7 +15,7 @@ export function listRemovedParts(inventory: Inventory, removal: BackupRemoval): 
   const needed = new Set(inventory.records.filter((one) => !removed.includes(one)).flatMap(listNeededParts))
   const leftOver = (removal.isAll ? inventory.runs : [])
     .flatMap(({ contents }) => contents)
-    .filter(({ tags, timeMs }) => tags.get('stack') === removal.stack && timeMs <= removal.requestedMs)
+    .filter(({ tags, timeMs }) => tags.get('stack') === recordStackOf(removal.stack) && timeMs <= removal.requestedMs)
   return [...new Set([...removed.flatMap(listNeededParts), ...leftOver.map(partIdOf)])].filter((id) => !needed.has(id))
 }
 

@@ -27,7 +27,15 @@ import type { SavedImage, StackBackup, StackDescription } from '#model/backups/s
 import { isOfTwin } from '#model/backups/twin-swarms.js'
 import { digestOf } from '#sys/digest.js'
 import { ResticRepository, type RepositoryDeps } from '../repository.js'
-import { checkRepository, measureBytes, planNextShare, type CheckDeps } from '../repository-checks.js'
+import {
+  checkRepository,
+  dropLostPacks,
+  hasLostPacks,
+  measureBytes,
+  planNextShare,
+  type CheckDeps,
+} from '../repository-checks.js'
+import { explainDamagedRecords, listDamagedRecords } from './damaged-records.js'
 import { listExpiredRecords, listUnneededParts } from './expiry-plan.js'
 import {
   imageTag,
@@ -123,6 +131,12 @@ class ResticCatalog implements BackupCatalog {
     }
   }
 
+  async repairIndex(): Promise<boolean> {
+    if (!(await hasLostPacks(await this.prepare()))) return false
+    await this.write(dropLostPacks)
+    return true
+  }
+
   async saveStack(description: StackDescription): Promise<StackBackup> {
     const file = await encodeDescription(this.key, description)
     return toStackBackup(await this.saveRecord(summarizeStack(description), [file]))
@@ -176,6 +190,11 @@ class ResticCatalog implements BackupCatalog {
     })
   }
 
+  async listBackupsWith(snapshotIds: readonly string[]): Promise<string[]> {
+    const { records } = await this.readInventory()
+    return records.filter((one) => one.snapshotIds.some((id) => snapshotIds.includes(id))).map(({ id }) => id)
+  }
+
   async findRemovedParts(removal: BackupRemoval): Promise<string[]> {
     return listRemovedParts(await this.readInventory(), removal)
   }
@@ -189,7 +208,15 @@ class ResticCatalog implements BackupCatalog {
     await this.write(async (repository) => {
       // By default, a prune leaves unused data in the packs that also have used data.
       const flags = ['--max-unused', '0']
-      if (!(await freeSpace(repository, ...flags))) await repository.runDeleting('delete the data', ['prune', ...flags])
+      try {
+        if (!(await freeSpace(repository, ...flags)))
+          await repository.runDeleting('delete the data', ['prune', ...flags])
+      } catch (thrown) {
+        if (kindOf(thrown) !== 'internal') throw thrown
+        await dropLostPacks(repository)
+        const damaged = await listDamagedRecords(repository, await this.readInventory())
+        throw damaged.length > 0 ? explainDamagedRecords(damaged) : thrown
+      }
     })
   }
 

@@ -52,7 +52,7 @@ export class BackupRoom implements AsyncDisposable {
     private readonly reading: InPlaceReading | undefined,
   ) {}
 
-  /** Makes room for the sources, and returns the names of the bound ones that have to be left out. Throws `NoRoomError`. */
+  /** Makes room for the sources, and returns the names of the bound ones beyond `boundSizeMax`. Throws `NoRoomError`. */
   async reserve(sources: readonly BackupSource[], signal: AbortSignal): Promise<string[]> {
     const { folder } = this
     let ways = await this.measureAll(sources, signal)
@@ -62,11 +62,10 @@ export class BackupRoom implements AsyncDisposable {
       await delay(this.deps.clock, settleMs, signal)
       ways = await this.measureAll(sources, signal)
     }
-    const admitted = this.admit(sources, ways, await findRoom(folder, 'backup'))
     const free = await findFreeRoom(folder, 'backup')
-    const packBytes = Math.min(packBytesMax, sumWays([...admitted.values()].flatMap((own) => own.slice(-1))).bytes)
+    const packBytes = Math.min(packBytesMax, sumWays([...ways.values()].flatMap((own) => own.slice(-1))).bytes)
     this.chosen = chooseWays(
-      admitted,
+      ways,
       { bytes: free.bytes - packBytes, inodes: free.inodes },
       this.reading?.busySinceMs !== undefined,
     )
@@ -79,7 +78,7 @@ export class BackupRoom implements AsyncDisposable {
       )
     })
     this.loan = borrowRoom(folder, { ...size, bytes: size.bytes + packBytes })
-    return sources.map(({ name }) => name).filter((name) => !admitted.has(name))
+    return sources.map(({ name }) => name).filter((name) => !ways.has(name))
   }
 
   /** Undefined if the source gets a full copy. */
@@ -108,19 +107,6 @@ export class BackupRoom implements AsyncDisposable {
     } catch (err) {
       log.warn("cannot wait for the room of a backup's copy", { err })
     }
-  }
-
-  /** The volumes come first, so that a directory gets only the room that they leave. */
-  private admit(sources: readonly BackupSource[], ways: Ways, room: TreeSize): Ways {
-    const admitted = new Map<string, readonly [Way, ...Way[]]>()
-    for (const { name, bound } of sources) {
-      const own = ways.get(name)
-      if (!own) continue
-      const needed = sumSizes([sumLeast(admitted), own[0].size])
-      if (!bound || fitsInto(needed, room)) admitted.set(name, own)
-      else this.deps.log.warn('a backup has no room for a directory', { path: bound.folder, needed, room: room.bytes })
-    }
-    return admitted
   }
 
   private async measureAll(sources: readonly BackupSource[], signal: AbortSignal): Promise<Ways> {

@@ -7,6 +7,7 @@ import { asSentence } from '#base/sentence.js'
 import { shortId } from '#base/short-id.js'
 import type { BackupChoice, BackupContentsClient } from '#client/backup-contents.js'
 import type { BackupContents, BackupList, ListedBackup, SavedFile } from '#model/backups/backup-contents.js'
+import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import { leftOutReasons } from '#model/backups/left-out.js'
 import { isShippedImage } from '#model/images/shipped-image.js'
 import { currentNameOf } from '#model/services/file-version.js'
@@ -24,7 +25,7 @@ export const ls = verb({
   name: 'ls',
   aliases: ['list'],
   summary: 'List the backups of all stacks or of one, or the files in a backup',
-  details: `With a stack, also shows what its newest backup contains, and what that leaves out.\n${servicePathHelp}`,
+  details: `With a stack, also shows what its newest backup contains, and what that leaves out.\nThe name ${wholeSwarm} lists the backups of the swarm's own state.\n${servicePathHelp}`,
   usage: '[STACK] [SERVICE:/PATH]',
   maxArgs: 2,
   flags: { ...choiceFlags, format: flag.string(listFormatHelp) },
@@ -32,6 +33,10 @@ export const ls = verb({
     const client = context.api.backupContents
     if (args.length === 0 && flags.at === undefined)
       return printStacks(context, await listBackups(context, readGivenPlace(flags)), flags.format)
+    if (args[0] === wholeSwarm && args.length === 1 && flags.at === undefined) {
+      const states = (await listBackups(context, readGivenPlace(flags))).Backups.filter(({ Stack }) => Stack === '')
+      return printListing(context, states, { ...backupListing, table: ['ID', 'Time', 'Kind'] }, flags)
+    }
     const [stack, source] = await stackAndDetailOf(context, args, /:/)
     const choice = readChoice(context, stack, flags)
     if (source === undefined) return printBackups(context, client, choice, flags.format)

@@ -6,7 +6,7 @@ import { asSentence } from '#base/sentence.js'
 import { shortId } from '#base/short-id.js'
 import type { BackupRequestJson, BackupRunJson } from '#model/backups/backup-runs.js'
 import { leftOutReasons } from '#model/backups/left-out.js'
-import { wholeSwarm } from '#model/backups/stack-backup-record.js'
+import { titleOf } from '#model/backups/stack-backup-record.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { ProgressLines } from '../../progress/lines.js'
@@ -29,8 +29,6 @@ export const now = verb({
   flags: {},
   run: ({ context, args }) => backUpNow(context, args),
 })
-
-const titleOf = (stack: string): string => (stack === wholeSwarm ? 'the swarm' : stack)
 
 /** Shows the progress, and then what each backup has and leaves out. Throws if one has failed. */
 export async function backUpNow(context: Context, stacks: readonly string[]): Promise<void> {

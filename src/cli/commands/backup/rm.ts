@@ -2,9 +2,11 @@ import { humanSize } from '#base/byte-size.js'
 import { delay } from '#base/clock.js'
 import { conflict, internal, invalid, notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
+import { listSome } from '#base/list-some.js'
 import { shortId } from '#base/short-id.js'
 import type { ListedBackup } from '#model/backups/backup-contents.js'
 import { removedBackupsMax } from '#model/backups/backup-removal.js'
+import { recordStackOf, titleOf, wholeSwarm } from '#model/backups/stack-backup-record.js'
 import { nothingChanged } from '#model/stacks/change-plan.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
@@ -21,6 +23,7 @@ export const rm = verb({
   details: [
     'It lists them, and asks. Then it deletes the data that no other backup needs from the repository.',
     'The stack may have been removed. After Ctrl-C, the removal goes on.',
+    `The name ${wholeSwarm} stands for the backups of the swarm's own state, of which the newest stays.`,
   ].join('\n'),
   usage: 'STACK [ID...]',
   minArgs: 1,
@@ -31,16 +34,18 @@ export const rm = verb({
   },
   async run({ context, args: [stack = '', ...ids], flags }) {
     const { api, stdout } = context
-    checkStackName(stack)
+    if (stack !== wholeSwarm) checkStackName(stack)
     if (flags.all === ids.length > 0)
       throw invalid(`give either the ids that "skep backup ls ${stack}" lists, or --all`)
     await api.backupRuns.remove({ stack, backupIds: [], isAll: flags.all, isDryRun: true })
-    const all = (await api.backupContents.list()).Backups.filter(({ Stack }) => Stack === stack)
+    const all = (await api.backupContents.list()).Backups.filter(({ Stack }) => Stack === recordStackOf(stack))
     if (all.length === 0) throw notFound(`found no backup of stack ${stack}. See "skep backup ls"`)
     const named = ids.map((id) => findBackup(all, stack, id))
-    const chosen = all.filter((one) => flags.all || named.includes(one))
+    const staying = stack === wholeSwarm ? all.findLast(({ Twin }) => !Twin) : undefined
+    const chosen = all.filter((one) => (flags.all && one !== staying) || named.includes(one))
+    if (chosen.length === 0) throw notFound('the swarm has only its newest backup, which stays')
     const isScheduled = (await listRuns(context)).some(({ Stack }) => Stack === stack)
-    const statement = describeRemoval(stack, chosen, all, isScheduled)
+    const statement = describeRemoval(titleOf(stack), chosen, all, isScheduled)
     if (!(await confirm(context, flags, statement, chosen.length > 1 ? 'Remove them?' : 'Remove it?'))) {
       stdout.write(`${nothingChanged}\n`)
       return 1
@@ -50,7 +55,7 @@ export const rm = verb({
       const backupIds = chosen.slice(at, at + removedBackupsMax).map(({ ID }) => ID)
       await awaitRemoval(context, await api.backupRuns.remove({ stack, backupIds, isAll: flags.all, isDryRun: false }))
     }
-    stdout.write(`Removed ${countBackups(chosen)} of ${stack}, and the data that no other backup needs.\n`)
+    stdout.write(`Removed ${countBackups(chosen)} of ${titleOf(stack)}, and the data that no other backup needs.\n`)
     return 0
   },
 })
@@ -67,10 +72,13 @@ function findBackup(all: readonly ListedBackup[], stack: string, id: string): Li
 function describeRemoval(stack: string, chosen: ListedBackup[], all: ListedBackup[], isScheduled: boolean): string {
   const inSeconds = ({ Time }: ListedBackup): string => Time.replace(/\.\d+Z$/, 'Z')
   const newest = all.findLast((one) => !chosen.includes(one))
+  const beforeLoss = chosen.filter(({ BeforeLoss }) => BeforeLoss).map(({ ID }) => shortId(ID))
   const lines = [
     `Removes ${countBackups(chosen)} of ${stack}. This cannot be undone.`,
     chosen.length > shownMax && `  ${chosen.length - shownMax} older ones, and:`,
     ...chosen.slice(-shownMax).map((one) => `  ${shortId(one.ID)}  ${inSeconds(one)}  ${humanSize(one.Bytes, 3)}`),
+    beforeLoss.length > 0 &&
+      `WARNING: A volume has lost data, and ${listSome(beforeLoss)} ${beforeLoss.length > 1 ? 'are the last backups' : 'is the last backup'} from before that. See "skep status".`,
     newest ? `The newest that stays is of ${inSeconds(newest)}.` : `No backup of ${stack} stays.`,
     !newest && isScheduled && 'Its backups are still on, so it gets a new one within minutes.',
   ]

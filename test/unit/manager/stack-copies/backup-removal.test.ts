@@ -3,6 +3,7 @@ import { must } from '#base/assert.js'
 import { unavailable } from '#base/errors.js'
 import { setScheduleHold } from '#manager/activities/rules/schedule-hold.js'
 import { backupRemovalFaults } from '#manager/monitoring/problems/backup-removal-faults.js'
+import { listSnapshotsBeforeLosses } from '#manager/stack-copies/rules/held-backups.js'
 import { findBackupPlace } from '#manager/stack-copies/rules/place.js'
 import { retentionOf } from '#manager/stack-copies/rules/retention.js'
 import { forecastBackups } from '#manager/stack-copies/setup/forecast.js'
@@ -75,6 +76,38 @@ describe("the owner's control over backups", () => {
     await swarm.replaceLeader()
     await swarm.pass(dayMinutes)
     assert.deepEqual([swarm.catalog.erasedIds, readWarnings()], [['snapshot1'], ''])
+  })
+
+  it('ends a removal that has failed once another one has succeeded', async () => {
+    swarm.catalog.eraseFailure = unavailable('others lack data')
+    await remove(older)
+    swarm.catalog.eraseFailure = undefined
+    await remove(newer)
+    assert.deepEqual([swarm.catalog.erasedIds, readWarnings()], [['snapshot2', 'snapshot1'], ''])
+  })
+
+  it("removes the swarm's own backups, but not the newest, nor while a stack is protected", async () => {
+    const listStates = async (): Promise<string[]> => (await catalog.list()).swarms.map(({ id }) => id)
+    const removeStates = (backupIds: string[]): Promise<string> =>
+      swarm.control.removeBackups({ stack: wholeSwarm, backupIds, isAll: false, isDryRun: false })
+    const states = await listStates()
+    await assert.rejects(removeStates(states), /newest backup of the swarm's state/)
+    await removeStates([...states.slice(0, -1), older])
+    await swarm.pass(0.2)
+    assert.deepEqual([(await listStates())[0], await listIds()], [states.at(-1), [older, newer]])
+    await protect()
+    await assert.rejects(removeStates([]), /shop is protected/)
+  })
+
+  it('knows the last backup from before a loss, also before the next one', async () => {
+    assert.deepEqual(listSnapshotsBeforeLosses(swarm.view), [])
+    const subject = { kind: 'volume', id: 'data', name: 'data' } as const
+    const texts = { id: 'loss', code: 'volume-shrunk', message: '', remedy: '', nodeId: '', causeId: '' }
+    const snapshotIds = await swarm.manager.store.update((tx) => {
+      tx.create('problem', { ...texts, subject, level: 'problem', sinceMs: swarm.manager.clock.nowMs() })
+      return listSnapshotsBeforeLosses(tx)
+    })
+    assert.deepEqual(await catalog.listBackupsWith(snapshotIds), [newer])
   })
 
   it('does not carry out later what the repository has refused', async () => {

@@ -183,6 +183,14 @@ describe('the test of a backup', () => {
     await swarm.assertClean()
   })
 
+  it('reads the images through too', async () => {
+    const images = [{ id: `sha256:${'1'.repeat(64)}`, name: 'db:1', platform: 'linux/amd64' }]
+    await using swarm = await DrilledSwarm.start({ db: reserving(9), images })
+    assert.equal((await swarm.drill()).outcome, 'read-through')
+    swarm.imageFailure = new StatusError('notFound', 'the repository lacks it')
+    assert.equal((await swarm.drill()).outcome, 'unreadable')
+  })
+
   it('yields CPU and memory, and gives its room to a task that needs it', async () => {
     await using swarm = await DrilledSwarm.start({ db: reserving(5) })
     await swarm.reach('starting')

@@ -306,6 +306,44 @@ describe('the backups of stacks', function () {
     assert.deepEqual([swarm.lastOf('shop').gaps, swarm.recordOf('shop').last?.wholeAtMs], [undefined, undefined])
   })
 
+  describe('with a mount that fails', () => {
+    const vanished = new StatusError('notFound', 'it has vanished')
+
+    /** The groups of `app`'s next backup, with a `*` before those that are older. */
+    async function fail(...names: string[]): Promise<string[]> {
+      swarm.faults.clear()
+      for (const name of names) swarm.faults.set(name, vanished)
+      const startMs = Math.floor(swarm.manager.clock.nowMs())
+      await swarm.backUpNow('app')
+      return swarm
+        .lastOf('app')
+        .data.map((group) => `${group.timeMs < startMs ? '*' : ''}${namesOf([group]).join()}`)
+        .sort()
+    }
+
+    it("have the task's other mounts from one moment", async () => {
+      await swarm.deploy('app_web', [volume('rows'), volume('files'), bind('/srv/a'), bind('/srv/b')])
+      assert.deepEqual(await fail(), ['rows files /srv/a /srv/b'])
+      assert.deepEqual(await fail('files', '/srv/b'), ['*/srv/b', '*files', 'rows /srv/a'])
+      assert.match(swarm.recordOf('app').schedule.error, /^cannot save files on \S+: it has vanished; .*\/srv\/b/)
+      const lacking = swarm.lastOf('app').gaps?.map(({ name }) => name)
+      assert.deepEqual(lacking, ['files', '/srv/b'])
+      assert.deepEqual(await fail(), ['rows files /srv/a /srv/b'])
+    })
+
+    it("never have two moments of a database's task", async () => {
+      const mounts = [{ ...volume('pg'), target: '/var/lib/postgresql/data' }, bind('/wal'), bind('/dumps')]
+      await swarm.deploy('app_db', mounts, { container: { env: ['POSTGRES_INITDB_WALDIR=/wal/pg'] } })
+      await fail()
+      for (const name of ['pg', '/wal']) assert.deepEqual(await fail(name), ['*pg /wal /dumps'])
+      assert.deepEqual(await fail('/dumps'), ['pg /wal'])
+      assert.deepEqual(swarm.lastOf('app').gaps, [{ name: '/dumps' }])
+      swarm.faults.set('/dumps', 'too-large')
+      await swarm.backUpNow('app')
+      assert.match(swarm.recordOf('app').schedule.error, /dumps has had backups/)
+    })
+  })
+
   it('warn of a twin of the swarm while that writes to the repository', async () => {
     const place = must(findBackupPlace(swarm.view), 'it is set up')
     const { clock } = swarm.manager
@@ -346,6 +384,20 @@ describe('the backups of stacks', function () {
     assert.deepEqual([error, unusable], ['', undefined])
     // The check follows the backup, which may have healed the damage.
     assert.ok(swarm.catalog.expiries.at(-1)?.includes(swarm.recordOf('shop').last?.id ?? ''))
+  })
+
+  it('save everything anew after the loss of a pack, and fail if the index still lists it', async () => {
+    await swarm.deploy('shop_web', [volume('orders', { 'skep.backup.schedule': '@hourly' })])
+    await swarm.backUpNow()
+    const images = swarm.handedImages.length
+    swarm.catalog.hasLostPack = true
+    await swarm.pass(65)
+    assert.deepEqual([countSaves('data'), swarm.catalog.expiries.length], [2, 1])
+    assert.ok(swarm.handedImages.length > images)
+    assert.equal(swarm.recordOf('shop').schedule.error, '')
+    Object.assign(swarm.catalog, { hasLostPack: true, deleteRight: 'locks' })
+    await swarm.backUpNow('shop')
+    assert.deepEqual([countSaves('data'), swarm.recordOf('shop').schedule.error], [3, 'access denied'])
   })
 
   it('rest and become overdue while a restored swarm holds its schedules', async () => {

@@ -29,7 +29,7 @@ describe('a lock of restic that is dated long ago', () => {
       async attempt([command, , id = ''], { onLine }) {
         if (command === 'unlock') unlocks++
         const lines = command === 'cat' ? JSON.stringify(locks.get(id), undefined, 2).split('\n') : locks.keys()
-        for (const line of lines) onLine?.(line)
+        for (const line of lines) onLine?.(line, () => undefined)
         return { code: 0, messages: '' }
       },
     })
