@@ -164,7 +164,7 @@ export function leaderLoops({
     protectionRecorderLoop(orchestration),
     forgottenCopiesLoop(asking),
     moveLoop({ ...asking, allowImage }),
-    failoverLoop(asking),
+    failoverLoop({ ...asking, silentForMs }),
     fenceLoop(asking),
     standbyLoop({ ...asking, allowImage }),
     ...(deps.openCatalog ? [recoveryLoop({ ...asking, openCatalog: deps.openCatalog })] : []),

@@ -12,6 +12,8 @@
 #   npm run bench -- users                              requests with a user's key against --tlsverify
 #   npm run bench -- dead-host                          from a pulled cable until the lost replica runs again
 #   npm run bench -- failover                           writes to db:5432 after the primary's host dies, beside a client that asks all members
+#   npm run bench -- power-cut                          the shop with x-failover: the time without orders, and the orders that are lost
+#   npm run bench -- copy-cost                          the rate of 2 GB of PostgreSQL with and without standby copies
 #   npm run bench -- new-primary --peer 0.5.0           skep's share of a failover: from a new primary's check until clients reach it
 #   npm run bench -- swarm-pull                         an image from a registry to five nodes
 #   npm run bench -- rollout --peer docker              from a build to running on three nodes, beside Docker with a registry

@@ -15,7 +15,13 @@ const marginMs = firstContactMs + 10_000
 
 type FencedTask = Pick<Task, 'spec' | 'fence'>
 
-export interface FenceDeps {
+/** For how long a node has at least been down, and has got no lease. */
+export interface Absence {
+  downForMs: number
+  silentForMs: number
+}
+
+export interface LeaseDeps {
   /** For how long the node can have got no lease, on this leader's monotonic clock. */
   silentForMs: (nodeId: string) => number
 }
@@ -29,7 +35,7 @@ export function stoppedAfterMs(task: FencedTask): number | undefined {
 }
 
 /** The time until a node that is down has stopped a fenced task. It is over at 0 or less. */
-export function stopsInMs(task: FencedTask, node: Node, past: { downForMs: number; silentForMs: number }): number {
+export function stopsInMs(task: FencedTask, node: Node, past: Absence): number {
   const lease = runsAtLeast(node, leasesSince) ? leaseOf(task) : undefined
   const leaseMs = lease && Math.max(lease.durationMs, node.status.hasSaidGoodbye ? restartGraceMs : 0)
   if (leaseMs === undefined) return (stoppedAfterMs(task) ?? Infinity) - past.downForMs
@@ -54,7 +60,7 @@ class CutOffTasks implements LoopHandler {
   private readonly due = new Map<string, number>()
 
   constructor(
-    private readonly deps: LoopDeps & FenceDeps,
+    private readonly deps: LoopDeps & LeaseDeps,
     private readonly loop: Loop,
   ) {}
 
@@ -121,6 +127,6 @@ class CutOffTasks implements LoopHandler {
 }
 
 /** The loop that ends tasks which their nodes stop when they are cut off. Start it while leading. */
-export function cutOffTasksLoop(deps: LoopDeps & FenceDeps): StoreLoop {
+export function cutOffTasksLoop(deps: LoopDeps & LeaseDeps): StoreLoop {
   return new StoreLoop(deps, CutOffTasks)
 }

@@ -69,7 +69,7 @@ export interface Task {
 }
 
 export interface TaskFence {
-  /** The task's version when it got this fence. It tells the node's answer from one about an earlier fence. */
+  /** The store's index when the task got this fence. It tells the node's answer from one about an earlier fence. */
   version: number
   /** The node has stored the fence, or has never known the task without it. Only then do the managers rely on it. */
   isConfirmed: boolean

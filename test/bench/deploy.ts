@@ -3,11 +3,9 @@ import { getOrCreate } from '#base/get-or-create.js'
 import { Lab } from '../lab/lab.js'
 import { eventually } from '../support/eventually.js'
 import { LabClient } from '../support/http/lab-client.js'
-import { shopImages } from '../support/images/application-images.js'
-import { mirrorFlags, startMirror } from '../support/images/public-images.js'
-import { uploadImage } from '../support/registries/upload-image.js'
+import { mirrorFlags } from '../support/images/public-images.js'
 import { repetitions, type BenchContext } from './bench.js'
-import { DeployedShop } from './deployed-shop.js'
+import { DeployedShop, fillMirror } from './deployed-shop.js'
 import { TimedDockerEngine } from './docker-engine.js'
 import { mountExecRoot } from './exec-root.js'
 import type { MeasuredEngine } from './measured-engine.js'
@@ -54,12 +52,6 @@ export async function benchDeploy(context: BenchContext, deps: { daemon: string;
 }
 
 const keyOf = (subject: string, figure: string): string => `${subject}, ${figure}`
-
-async function fillMirror(lab: Lab): Promise<void> {
-  const { outside } = lab
-  using mirror = new LabClient(outside, `http://${await startMirror(lab)}`, { address: outside.publicAddress })
-  for (const makeRecipe of shopImages) await uploadImage(mirror, makeRecipe())
-}
 
 /** The rounds of one system. */
 class ShopSeries {

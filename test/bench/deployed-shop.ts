@@ -2,10 +2,14 @@ import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'nod
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import type { ContainerInspectResponse, ContainerSummary } from '#model/engine-api/container.js'
+import type { Lab } from '../lab/lab.js'
 import { environment } from '../lab/lab-host.js'
 import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
 import { eventually } from '../support/eventually.js'
-import type { LabClient } from '../support/http/lab-client.js'
+import { LabClient } from '../support/http/lab-client.js'
+import { shopImages } from '../support/images/application-images.js'
+import { startMirror } from '../support/images/public-images.js'
+import { uploadImage } from '../support/registries/upload-image.js'
 import { emptyWriteCache, getJson, type MeasuredEngine } from './measured-engine.js'
 import { SteadyVisitor } from './steady-visitor.js'
 
@@ -103,6 +107,13 @@ export class DeployedShop {
   private async run(command: readonly string[]): Promise<void> {
     await this.engine.host.runOk('env', ['-C', this.directory, ...command], { timeoutMs: commandMaxMs })
   }
+}
+
+/** Starts a registry mirror with the shop's images. */
+export async function fillMirror(lab: Lab): Promise<void> {
+  const { outside } = lab
+  using mirror = new LabClient(outside, `http://${await startMirror(lab)}`, { address: outside.publicAddress })
+  for (const makeRecipe of shopImages) await uploadImage(mirror, makeRecipe())
 }
 
 /** Gives Docker's client its plugins on this host, and returns the client's path. */

@@ -28,6 +28,7 @@ import { BuildahEngine } from './buildah-engine.js'
 import { benchCompose } from './compose.js'
 import { benchContainers, benchThousand } from './containers.js'
 import { benchCopy } from './copy.js'
+import { benchCopyCost } from './copy-cost.js'
 import { benchDashboard } from './dashboard.js'
 import { benchDeadHost } from './dead-host.js'
 import { benchDeploy } from './deploy.js'
@@ -52,6 +53,7 @@ import { benchNetwork } from './network.js'
 import { benchNewPrimary } from './new-primary.js'
 import { benchPeers } from './peers/peers.js'
 import { PodmanEngine } from './podman-engine.js'
+import { benchPowerCut } from './power-cut.js'
 import { benchPrograms } from './programs.js'
 import { benchProjects } from './projects.js'
 import { benchLargePull, benchPull } from './pull.js'
@@ -119,6 +121,8 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   users: (context) => benchUsers(context, resolve(values.daemon)),
   'dead-host': (context) => benchDeadHost(context, resolve(values.daemon)),
   failover: (context) => benchFailover(context, resolve(values.daemon)),
+  'power-cut': (context) => benchPowerCut(context, resolve(values.daemon)),
+  'copy-cost': (context) => benchCopyCost(context, resolve(values.daemon)),
   'new-primary': (context) =>
     benchNewPrimary(context, resolve(values.daemon), isEarlierRelease(peer) ? peer : undefined),
   'swarm-pull': (context) => benchSwarmPull(context, resolve(values.daemon)),

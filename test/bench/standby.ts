@@ -1,7 +1,6 @@
 import { randomBytes, randomInt, randomUUID } from 'node:crypto'
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import type { StandbyStatus } from '#model/data/standby-status.js'
 import { converged, startSwarm } from '../lab/swarm.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
@@ -11,6 +10,7 @@ import { repetitions, type BenchContext } from './bench.js'
 import { besideEarlier } from './earlier-figures.js'
 import { readBytesOf, timeFreezes, writtenBytesOf } from './host-io.js'
 import type { Figure } from './report.js'
+import { readStandby } from './standby-moments.js'
 import { rounded, summarise } from './statistics.js'
 
 const usualSizesMb = [200, 2_000]
@@ -168,16 +168,16 @@ class CopiedVolume {
   private async runRound(): Promise<void> {
     const copyEvery = (every: string): Promise<void> =>
       this.post('/volumes/create', { Name: 'data', Labels: { 'skep.copies': '2', 'skep.copy-every': every } })
-    const before = await this.readStatus()
+    const before = await readStandby(this.primary, 'data')
     await copyEvery('4s')
     const hasEnded = async (): Promise<boolean> => {
-      const status = await this.readStatus()
+      const status = await readStandby(this.primary, 'data')
       return status?.LastTime !== before?.LastTime || status?.Error !== undefined
     }
     await eventually('a round ends', hasEnded, { ...patiently, everyMs: 100 })
     await copyEvery('168h')
     await eventually('the primary has ended the round', () => this.hasCleanedUp(), patiently)
-    const error = (await this.readStatus())?.Error
+    const error = (await readStandby(this.primary, 'data'))?.Error
     if (error !== undefined) throw new Error(`a round has failed: ${error}`)
   }
 
@@ -189,11 +189,6 @@ class CopiedVolume {
     }
     const snapshots = list('.captures').flatMap((id) => list(`.captures/${id}/data/snapshots`))
     return list('.moments').length === 0 && snapshots.length <= 2
-  }
-
-  private async readStatus(): Promise<StandbyStatus | undefined> {
-    const { body } = await this.primary.api('GET', '/volumes/data')
-    return (JSON.parse(body) as { Status?: { Standby?: StandbyStatus } }).Status?.Standby
   }
 
   private async post(path: string, body?: object): Promise<void> {

@@ -15,17 +15,19 @@ import { checkAutomaticPromotion, confirmStandbyPromotion, isPrimaryLost, switch
 import type { StepDeps } from './steps.js'
 import { findFailoverObstacle, findManualCause, hasAutoLabels, listWriters } from '../rules/failover-policy.js'
 import { explainWaitForHost, hasLastCopy } from '../rules/orderly-stops.js'
-import { stoppedAfterMs } from '../../orchestrator/cut-off-tasks.js'
+import { stoppedAfterMs, stopsInMs, type Absence, type LeaseDeps } from '../../orchestrator/cut-off-tasks.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { listCopies } from '../../volume-copies/inventory/list-copies.js'
 
-export interface FailoverDeps extends LoopDeps, Pick<StepDeps, 'askNode'> {}
+export interface FailoverDeps extends LoopDeps, LeaseDeps, Pick<StepDeps, 'askNode'> {}
 
 /** How often the records are looked at while a primary is lost. */
-const checkPeriodMs = 2_000
+const checkPeriodMs = 1_000
+/** If all nodes were away together, the primary may be this far behind the standby node. */
+const outageMinMs = 10_000
 /** A disk gets this long to be freed or mounted again. */
 const diskGraceMs = 30_000
 
@@ -127,8 +129,9 @@ class FailoverLoop implements LoopHandler {
   private isOver(tx: ReadTx, standbyId: string, outage: Outage): boolean {
     const standby = tx.get('volumeStandby', standbyId)
     if (!standby || this.outages.get(standbyId) !== outage) return false
-    const { clock } = this.deps
-    return clock.monotonicMs() - outage.sinceMs >= failoverAfterMs(tx, standby, clock.nowMs())
+    const { clock, silentForMs } = this.deps
+    const past = { downForMs: clock.monotonicMs() - outage.sinceMs, silentForMs: silentForMs(standby.primaryId) }
+    return past.downForMs >= failoverAfterMs(tx, standby, clock.nowMs(), past)
   }
 }
 
@@ -159,7 +162,7 @@ function isInOutage(tx: ReadTx, standby: VolumeStandby, nowMs: number): boolean 
 }
 
 /** How long an outage has to last. Infinite if nobody asks for the promotion, or a task may still be writing. */
-function failoverAfterMs(tx: ReadTx, standby: VolumeStandby, nowMs: number): number {
+function failoverAfterMs(tx: ReadTx, standby: VolumeStandby, nowMs: number, past: Absence): number {
   const { primaryId, volumes } = standby
   const { slots } = groupWith(groupsOn(tx, primaryId), volumes)
   const asks = ({ spec }: Service): boolean => hasAutoLabels(spec) || failoverOf(spec) === 'auto'
@@ -177,7 +180,10 @@ function failoverAfterMs(tx: ReadTx, standby: VolumeStandby, nowMs: number): num
   const tasks = [...writers, ...slots.map(({ service }) => asFencedTask(service.spec))]
   const stoppedMs = Math.max(...tasks.map((task) => stoppedAfterMs(task) ?? Infinity))
   // The failed move has seen the tasks stop, and the node may be back before the usual time is over.
-  return stoppedMs < Infinity && hasGivenUpLastPass(tx, standby) ? 0 : stoppedMs
+  if (stoppedMs < Infinity && hasGivenUpLastPass(tx, standby)) return 0
+  const node = tx.get('node', primaryId)
+  if (!node || stoppedMs === Infinity) return stoppedMs
+  return Math.max(outageMinMs, ...tasks.map((task) => past.downForMs + stopsInMs(task, node, past)))
 }
 
 /** The loop behind `x-failover: true` and the label `skep.promote=auto`. Start it while leading. */

@@ -1,5 +1,5 @@
 import { behindMaxMs } from '#model/data/failover.js'
-import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
+import { goodCopyOf, promisedPeriodMsOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { NodeState } from '#model/node.js'
 import { ask, canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -132,7 +132,7 @@ function reconcileFences(tx: WriteTx, standbyId: string, isWanted: boolean): voi
   const unfenced = listWriters(tx, standby).filter((task) => !isFenced(task))
   if (isWanted && isReady(tx, primaryId))
     for (const task of unfenced.filter((one) => !one.fence && isPlaced(one) && mayGetFence(tx, one)))
-      tx.update('task', { ...task, fence: { version: task.meta.version, isConfirmed: false } })
+      tx.update('task', { ...task, fence: { version: tx.index, isConfirmed: false } })
   const wasFenced = fencedNodeId === primaryId
   // A node that is down keeps its fences, whatever is wanted now. Only one that is ready can begin to count as fenced.
   const mayCount = isDown(tx, primaryId) ? wasFenced : isWanted && (wasFenced || isReady(tx, primaryId))
@@ -152,7 +152,7 @@ function removeFence(tx: WriteTx, taskId: string): void {
 function markIfFarBehind(tx: WriteTx, standbyId: string, nowMs: number): void {
   const standby = tx.get('volumeStandby', standbyId)
   const copy = standby && isReady(tx, standby.primaryId) ? goodCopyOf(standby) : undefined
-  if (standby && copy && !copy.isFarBehind && nowMs - copy.momentMs > behindMaxMs(standby.everyMs))
+  if (standby && copy && !copy.isFarBehind && nowMs - copy.momentMs > behindMaxMs(promisedPeriodMsOf(standby)))
     tx.update('volumeStandby', { ...standby, last: { ...copy, isFarBehind: true } })
 }
 

@@ -14,5 +14,5 @@ export function firstFenceOf(tx: ReadTx, task: Task, nodeId: string): Pick<Task,
   const hasFences = ({ name }: { name: string }): boolean =>
     tx.standbysOfVolume(name).some(({ primaryId, fencedNodeId }) => primaryId === nodeId && fencedNodeId === nodeId)
   const isFenced = task.spec.container?.mounts.length && mayGetFence(tx, task) && localVolumesOf(task).some(hasFences)
-  return isFenced ? { fence: { version: task.meta.version, isConfirmed: true } } : {}
+  return isFenced ? { fence: { version: tx.index, isConfirmed: true } } : {}
 }

@@ -6,12 +6,12 @@ import { NodeState } from '#model/node.js'
 import type { Fault } from '#model/monitoring/problem.js'
 import type { ReadTx } from '../../store/store.js'
 
-/** The standby copies whose rounds take too much of their tasks' time. */
+/** The standby copies whose rounds take too much of their tasks' time. Those that are paced slow down by themselves. */
 export function freezeFaults(tx: ReadTx): Fault[] {
   return tx.list('volumeStandby').flatMap((record): Fault[] => {
     const { volumes, primaryId, primaryName, everyMs, error } = record
     const hasRounds = everyMs > 0 && error === '' && tx.get('node', primaryId)?.status.state === NodeState.ready
-    const usual = hasRounds ? usualFreezeOf(record) : undefined
+    const usual = hasRounds && !record.isPaced ? usualFreezeOf(record) : undefined
     if (!usual || usual.share <= frozenShareMax) return []
     // It aims at half of the limit, because freezes vary.
     const every = shortDuration(Math.ceil((2 * usual.pauseMs) / frozenShareMax / 10_000) * 1e10)

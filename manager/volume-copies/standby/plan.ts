@@ -22,6 +22,7 @@ export interface WantedStandby {
   primaryName: string
   group: VolumeGroup
   everyMs: number
+  isPaced: boolean
   /** Why no copy can be made. Empty if one can. */
   problem: string
 }
@@ -54,6 +55,7 @@ export function listWanted(tx: ReadTx, services: readonly Service[]): WantedStan
         primaryName: node ? nodeName(node) : name,
         group,
         everyMs: chooseEveryMs(own),
+        isPaced: own.some(({ source }) => source === 'failover') && !own.some(({ source }) => source === 'label'),
         problem: (node && own.map(({ volume }) => findProblem(tx, node, volume)).find(Boolean)) ?? '',
       }
     })

@@ -42,7 +42,7 @@ export function recordWanted(
   takenIds: (id: string) => boolean,
   avoidedIds: (id: string) => readonly string[],
 ): string {
-  const { primaryId, primaryName, everyMs, group } = wanted
+  const { primaryId, primaryName, everyMs, isPaced, group } = wanted
   const [old] = group.volumes
     .flatMap((name) => tx.standbysOfVolume(name))
     .filter((record) => record.primaryId === primaryId && !takenIds(record.id))
@@ -67,6 +67,7 @@ export function recordWanted(
     volumes: group.volumes,
     primaryName,
     everyMs,
+    ...((isPaced || record.isPaced) && { isPaced }),
     ...noteRestore(tx, wanted, record),
     ...decideTarget(tx, wanted, record, avoidedIds(id)),
   }))

@@ -1,9 +1,16 @@
 import { delay } from '#base/clock.js'
 import { errorCodeOf, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
+import { paceAfter } from '#model/data/copy-pace.js'
 import { freezesKept, overrunHoldMs } from '#model/data/freezes.js'
 import { stampField, type CopyStamp } from '#model/data/volume-stamp.js'
-import { copyOverdueAtMs, goodCopyOf, type StandbyCopy, type VolumeStandby } from '#model/data/volume-standby.js'
+import {
+  copyOverdueAtMs,
+  goodCopyOf,
+  type CopyPace,
+  type StandbyCopy,
+  type VolumeStandby,
+} from '#model/data/volume-standby.js'
 import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
 import type { NodeId } from '#model/ids.js'
 import { NodeState, nodeName } from '#model/node.js'
@@ -70,6 +77,7 @@ export class StandbyRound {
     const { clock, ids } = this.deps
     const { id, primaryId, targetId, targetName, volumes } = this.record
     const roundId = ids.objectId()
+    const startMs = clock.monotonicMs()
     const prepared = await this.prepare(roundId)
     const hostStopId = lastCopyIdOf(this.deps.store.view().get('node', primaryId))
     let captured: StandbyReport
@@ -110,6 +118,7 @@ export class StandbyRound {
       ...stampField(captured.stamp),
       ...(hostStopId !== undefined && { hostStopId }),
       ...this.addFreeze(momentMs, captured.pauseMs),
+      pace: this.measurePace(startMs, momentMs, captured.pauseMs),
       ...(mismatch && { mismatch }),
     }
     const notice = describeKept(targetName, received)
@@ -213,6 +222,15 @@ export class StandbyRound {
     const earlier = (last?.nodeId === targetId && last.freezes?.recent) || []
     const freeze = { momentMs, pauseMs: Math.max(0, Math.min(Math.round(pauseMs), reportedPauseMaxMs)) }
     return { freezes: { recent: [...earlier, freeze].slice(-freezesKept) } }
+  }
+
+  private measurePace(startMs: number, momentMs: number, reportedPauseMs = 0): CopyPace {
+    const { clock } = this.deps
+    const { last, targetId } = this.record
+    const roundMs = clock.monotonicMs() - startMs
+    const withinRound = (ms: number): number => Math.max(0, Math.min(ms, roundMs))
+    const times = { roundMs, pauseMs: withinRound(reportedPauseMs), lagMs: withinRound(clock.nowMs() - momentMs) }
+    return paceAfter(last?.nodeId === targetId ? last.pace : undefined, times)
   }
 
   private async recordOverrun(thrown: unknown): Promise<void> {

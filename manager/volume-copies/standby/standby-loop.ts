@@ -1,4 +1,5 @@
 import { kindOf, messageOf } from '#base/errors.js'
+import { plannedPeriodMsOf } from '#model/data/copy-pace.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import { parseStamp } from '#model/data/volume-stamp.js'
 import { copyOverdueAtMs, type VolumeStandby } from '#model/data/volume-standby.js'
@@ -27,6 +28,8 @@ const tickMs = 500
 const planEveryMs = 30_000
 /** It doubles with each failure in a row, up to the time between two copies. */
 const retryMs = 5_000
+/** A round after a failure compares everything, which must not go on at the short period of `x-failover`. */
+const pacedRetryMaxMs = 60_000
 /** How often the primary is asked whether the reason for holding its rounds is gone. */
 const heldCheckMs = 30_000
 /** After so many failures in a row on the target, another node is preferred. */
@@ -188,22 +191,24 @@ class StandbyLoop implements LoopHandler {
   }
 
   /** On the monotonic clock. */
-  private dueAtMs({ id, everyMs, last, targetId, overrun }: VolumeStandby): number {
+  private dueAtMs(record: VolumeStandby): number {
     const { clock } = this.deps
+    const { id, everyMs, isPaced, last, targetId, overrun } = record
+    const periodMs = plannedPeriodMsOf(record)
     const progress = this.progress.get(id)
     if (this.rounds.has(id)) return Infinity
     if (this.urgentIds.has(id)) return 0
     if (!progress) {
-      const waitMs = last?.nodeId === targetId && !last.isBeforeRestore ? last.momentMs + everyMs - clock.nowMs() : 0
+      const waitMs = last?.nodeId === targetId && !last.isBeforeRestore ? last.momentMs + periodMs - clock.nowMs() : 0
       // A moment in the future comes from a leader whose clock was ahead.
-      return clock.monotonicMs() + (waitMs > everyMs ? 0 : waitMs) - 1
+      return clock.monotonicMs() + (waitMs > periodMs ? 0 : waitMs) - 1
     }
     const { startedMs, endedMs, failures } = progress
     if (overrun && failures === 0 && everyMs > 0) return endedMs + heldCheckMs
-    if (failures > 0 || everyMs === 0)
-      return endedMs + Math.min(retryMs * 2 ** (failures - 1), Math.max(everyMs, retryMs))
+    const retryMaxMs = Math.max(periodMs, isPaced ? pacedRetryMaxMs : retryMs)
+    if (failures > 0 || everyMs === 0) return endedMs + Math.min(retryMs * 2 ** (failures - 1), retryMaxMs)
     // Rounds that take longer than planned must not keep the tasks paused most of the time.
-    return Math.max(startedMs + everyMs, endedMs + everyMs / 2)
+    return Math.max(startedMs + periodMs, endedMs + everyMs / 2)
   }
 
   /** A host that shuts down waits for it. */

@@ -18,7 +18,7 @@ export type FailoverMode = 'auto' | 'manual'
 /** With fewer, the loss of one manager costs the quorum, and a fence would stop the stack. */
 export const failoverManagersMin = 3
 
-/** The time between two copies, unless a label of a volume gives one. */
+/** The least time between two copies, unless a label of a volume gives one. */
 export const failoverEveryMs = 10_000
 
 /** What the service's file asks for. */

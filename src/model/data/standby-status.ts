@@ -1,7 +1,7 @@
 import { shortDuration } from '#base/human-duration.js'
 import { asSentence } from '#base/sentence.js'
 import { describeTime } from '../monitoring/problem-text.js'
-import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from './volume-standby.js'
+import { copyOverdueAtMs, goodCopyOf, promisedPeriodMsOf, type VolumeStandby } from './volume-standby.js'
 
 /** How the standby copy of a volume fares. A manager's API shows it as `Status.Standby` of the volume. */
 export interface StandbyStatus {
@@ -30,14 +30,14 @@ export interface VolumeStandbyStatus {
 }
 
 export function standbyStatusOf(record: VolumeStandby, isPrimaryDown: boolean, nowMs: number): VolumeStandbyStatus {
-  const { volumes, primaryId, primaryName, targetName, everyMs, error, notice } = record
+  const { volumes, primaryId, primaryName, targetName, error, notice } = record
   const copy = goodCopyOf(record)
   const isOverdue = nowMs >= copyOverdueAtMs(record)
   const withoutError = isOverdue ? 'overdue' : copy && !copy.isBeforeRestore ? 'ok' : 'waiting'
   const freeze = copy?.freezes?.recent.at(-1)
   const status: StandbyStatus = {
     State: error === '' ? withoutError : 'failed',
-    Every: shortDuration(everyMs * 1e6),
+    Every: shortDuration(promisedPeriodMsOf(record) * 1e6),
     ...(targetName !== '' && { Target: targetName }),
     ...(copy && {
       LastNode: copy.nodeName,

@@ -1,5 +1,6 @@
 import type { NodeId } from '../ids.js'
 import type { Meta } from '../object.js'
+import { periodMsOf } from './copy-pace.js'
 
 /** The standby copy of local volumes. Volumes that one task uses share a record, and are copied as of one moment. */
 export interface VolumeStandby {
@@ -12,6 +13,8 @@ export interface VolumeStandby {
   primaryName: string
   /** The time between two copies. 0 once no label asks for them, until the nodes have cleaned up. */
   everyMs: number
+  /** Set if no label gives that time, so that copies come less often where they cost too much. See `periodMsOf`. */
+  isPaced?: boolean
   /** The node that gets the next copy. Empty if no node can take it. */
   targetId: NodeId | ''
   targetName: string
@@ -63,6 +66,17 @@ export interface StandbyCopy {
   mismatch?: string
   /** The freezes of the latest rounds to this node, with this copy's own at the end. */
   freezes?: { recent: { momentMs: number; pauseMs: number }[] }
+  pace?: CopyPace
+}
+
+/** What the latest rounds to one node have shown. */
+export interface CopyPace {
+  /** The duration of the last round. */
+  roundMs: number
+  /** From its moment until its end. */
+  lagMs: number
+  /** How much of their tasks' time the latest rounds have cost, the oldest first. */
+  costsMs: number[]
 }
 
 /** A volume whose own labels ask for a standby copy, as its node reports it. */
@@ -91,6 +105,11 @@ export function goodCopyOf({ last, primaryId }: VolumeStandby): StandbyCopy | un
 const overdueGraceMs = 30_000
 
 /** A copy is overdue when the one after it is due too. */
-export function copyOverdueAtMs({ last, meta, everyMs }: VolumeStandby): number {
-  return (last?.momentMs ?? meta.createdAtMs) + 2 * everyMs + overdueGraceMs
+export function copyOverdueAtMs(record: VolumeStandby): number {
+  return (record.last?.momentMs ?? record.meta.createdAtMs) + 2 * promisedPeriodMsOf(record) + overdueGraceMs
+}
+
+/** The time between two copies that a label gives, or else the one that their cost allows. */
+export function promisedPeriodMsOf(record: VolumeStandby): number {
+  return record.isPaced ? periodMsOf(record) : record.everyMs
 }

@@ -11781,6 +11781,9 @@ export namespace skep {
             /** VolumeStandby restoredAtMs. */
             restoredAtMs?: (number|null);
 
+            /** VolumeStandby isPaced. */
+            isPaced?: (boolean|null);
+
             /** VolumeStandby overrun. */
             overrun?: (skep.v1.FreezeOverrun.$Properties|null);
 
@@ -11863,6 +11866,9 @@ export namespace skep {
 
                 /** VolumeStandby restoredAtMs */
                 restoredAtMs?: (number|null);
+
+                /** VolumeStandby isPaced */
+                isPaced?: (boolean|null);
 
                 /** VolumeStandby overrun */
                 overrun?: (skep.v1.FreezeOverrun.$Properties|null);
@@ -12013,6 +12019,9 @@ export namespace skep {
             /** StandbyCopy stamp. */
             stamp?: (string|null);
 
+            /** StandbyCopy pace. */
+            pace?: (skep.v1.CopyPace.$Properties|null);
+
             /**
              * Creates a new StandbyCopy instance using the specified properties.
              * @param [properties] Properties to set
@@ -12075,12 +12084,92 @@ export namespace skep {
                 /** StandbyCopy stamp */
                 stamp?: (string|null);
 
+                /** StandbyCopy pace */
+                pace?: (skep.v1.CopyPace.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StandbyCopy. */
             type $Shape = skep.v1.StandbyCopy.$Properties;
+        }
+
+        /**
+         * Properties of a CopyPace.
+         * @deprecated Use skep.v1.CopyPace.$Properties instead.
+         */
+        interface ICopyPace extends skep.v1.CopyPace.$Properties {
+        }
+
+        /** Represents a CopyPace. */
+        class CopyPace {
+
+            /**
+             * Constructs a new CopyPace.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CopyPace.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CopyPace roundMs. */
+            roundMs: number;
+
+            /** CopyPace lagMs. */
+            lagMs: number;
+
+            /** CopyPace costsMs. */
+            costsMs: number[];
+
+            /**
+             * Creates a new CopyPace instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CopyPace instance
+             */
+            static create(properties: skep.v1.CopyPace.$Shape): skep.v1.CopyPace & skep.v1.CopyPace.$Shape;
+            static create(properties?: skep.v1.CopyPace.$Properties): skep.v1.CopyPace;
+
+            /**
+             * Encodes the specified CopyPace message. Does not implicitly {@link skep.v1.CopyPace.verify|verify} messages.
+             * @param message CopyPace message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CopyPace.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CopyPace message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CopyPace & skep.v1.CopyPace.$Shape} CopyPace
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CopyPace & skep.v1.CopyPace.$Shape;
+        }
+
+        namespace CopyPace {
+
+            /** Properties of a CopyPace. */
+            interface $Properties {
+
+                /** CopyPace roundMs */
+                roundMs?: (number|null);
+
+                /** CopyPace lagMs */
+                lagMs?: (number|null);
+
+                /** CopyPace costsMs */
+                costsMs?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CopyPace. */
+            type $Shape = skep.v1.CopyPace.$Properties;
         }
 
         /**

@@ -18044,6 +18044,7 @@ export const skep = $root.skep = (() => {
             VolumeStandby.prototype.notice = "";
             VolumeStandby.prototype.isOverdue = false;
             VolumeStandby.prototype.restoredAtMs = null;
+            VolumeStandby.prototype.isPaced = null;
             VolumeStandby.prototype.overrun = null;
             VolumeStandby.prototype.fencedNodeId = null;
             VolumeStandby.prototype.errorCode = null;
@@ -18053,6 +18054,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(VolumeStandby.prototype, "_restoredAtMs", {
                 get: $util.oneOfGetter($oneOfFields = ["restoredAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VolumeStandby.prototype, "_isPaced", {
+                get: $util.oneOfGetter($oneOfFields = ["isPaced"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -18115,6 +18122,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(178).string(message.errorCode);
                 if (message.fencedNodeId != null)
                     writer.uint32(242).string(message.fencedNodeId);
+                if (message.isPaced != null)
+                    writer.uint32(320).bool(message.isPaced);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18262,6 +18271,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.restoredAtMs = reader.double();
                             message._restoredAtMs = "restoredAtMs";
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 0)
+                                break;
+                            message.isPaced = reader.bool();
+                            message._isPaced = "isPaced";
                             continue;
                         }
                     case 21: {
@@ -18446,6 +18462,7 @@ export const skep = $root.skep = (() => {
             StandbyCopy.prototype.freezes = null;
             StandbyCopy.prototype.mismatch = null;
             StandbyCopy.prototype.stamp = null;
+            StandbyCopy.prototype.pace = null;
 
             let $oneOfFields;
 
@@ -18509,6 +18526,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(106).string(message.stamp);
                 if (message.isFarBehind != null)
                     writer.uint32(160).bool(message.isFarBehind);
+                if (message.pace != null)
+                    $root.skep.v1.CopyPace.encode(message.pace, writer.uint32(322).fork(), _depth + 1).ldelim();
                 if (message.hostStopId != null)
                     writer.uint32(338).string(message.hostStopId);
                 if (message.$unknowns != null)
@@ -18620,6 +18639,12 @@ export const skep = $root.skep = (() => {
                             message._stamp = "stamp";
                             continue;
                         }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            message.pace = $root.skep.v1.CopyPace.decode(reader, reader.size(), $undefined, _depth + 1, message.pace);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -18638,6 +18663,122 @@ export const skep = $root.skep = (() => {
             };
 
             return StandbyCopy;
+        })();
+
+        v1.CopyPace = (function() {
+
+            const CopyPace = function (properties) {
+                this.costsMs = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            CopyPace.prototype.roundMs = 0;
+            CopyPace.prototype.lagMs = 0;
+            CopyPace.prototype.costsMs = $util.emptyArray;
+
+            CopyPace.create = function(properties) {
+                return new CopyPace(properties);
+            };
+
+            CopyPace.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.roundMs != null && !$Object.is(message.roundMs, 0))
+                    writer.uint32(9).double(message.roundMs);
+                if (message.lagMs != null && !$Object.is(message.lagMs, 0))
+                    writer.uint32(17).double(message.lagMs);
+                if (message.costsMs != null && message.costsMs.length)
+                    writer.uint32(26).doubles(message.costsMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            CopyPace.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.CopyPace();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.roundMs = value;
+                            else
+                                delete message.roundMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.lagMs = value;
+                            else
+                                delete message.lagMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType === 2) {
+                                if (!(message.costsMs && message.costsMs.length))
+                                    message.costsMs = [];
+                                reader.doubles(message.costsMs);
+                                continue;
+                            }
+                            if (wireType !== 1)
+                                break;
+                            if (!(message.costsMs && message.costsMs.length))
+                                message.costsMs = [];
+                            message.costsMs.push(reader.double());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CopyPace;
         })();
 
         v1.Freezes = (function() {

@@ -166,7 +166,8 @@ export class MoveFixture implements AsyncDisposable {
   }
 
   private startLoops(): void {
-    const deps = { ...this.manager.deps, askNode: inJson(this.askNode.bind(this)) }
+    const silentForMs = (id: string): number => this.manager.silentForMs(id)
+    const deps = { ...this.manager.deps, silentForMs, askNode: inJson(this.askNode.bind(this)) }
     this.loops = [moveLoop({ ...deps, allowImage: () => ({ [Symbol.dispose]: () => undefined }) }), failoverLoop(deps)]
     for (const loop of this.loops) loop.start()
   }

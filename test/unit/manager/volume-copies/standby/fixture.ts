@@ -39,6 +39,8 @@ export class StandbyFixture implements AsyncDisposable {
   readonly events: string[] = []
   /** Steps that do not come to an end. */
   readonly stalled = new Set<string>()
+  /** How long steps take. */
+  readonly stepsMs = new Map<string, number>()
   writeCount = 0
   /** Called before a node gets a question, and again before its answer arrives. */
   onStep: () => void = () => undefined
@@ -142,6 +144,7 @@ export class StandbyFixture implements AsyncDisposable {
       signal?.throwIfAborted()
       if (away.has(nodeId)) throw unavailable('it has no session')
       if (this.stalled.has(name)) return delay(manager.clock, 1_000).then(() => ({ isDone: false }))
+      if (this.stepsMs.has(name)) await delay(manager.clock, this.stepsMs.get(name) ?? 0)
       this.asked.push(`${nodeId} ${name}`)
       if (JSON.stringify(question).includes('missing:1')) throw notFound('No such image: missing:1')
       this.checkRecords()

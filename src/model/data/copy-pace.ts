@@ -1,0 +1,46 @@
+/* How often standby copies really come. Unless a label says how often, that depends on what they cost. */
+import { copyEveryMaxMs } from './copy-labels.js'
+import type { CopyPace, VolumeStandby } from './volume-standby.js'
+
+type Paced = Pick<VolumeStandby, 'everyMs' | 'isPaced' | 'last'>
+
+/** The promise is a tenth. The rest is for rounds that cost more than the one before. */
+const costShareMax = 0.08
+/** While a round reads and writes beside them, tasks lose about this share of their speed. */
+const slowdown = 0.5
+/** Any round may take so long, mostly to wait for messages and disks. */
+const idleMs = 1_500
+
+/** `earlier` is undefined for the first round to a node, which copies everything, and says nothing about later ones. */
+export function paceAfter(
+  earlier: CopyPace | undefined,
+  { roundMs, pauseMs, lagMs }: { roundMs: number; pauseMs: number; lagMs: number },
+): CopyPace {
+  const costMs = earlier ? pauseMs + slowdown * Math.max(0, roundMs - pauseMs - idleMs) : 0
+  const costsMs = [...(earlier?.costsMs ?? []), Math.round(costMs)].slice(-3)
+  return { roundMs: Math.ceil(roundMs), lagMs: Math.ceil(lagMs), costsMs }
+}
+
+/**
+ * The least time from the start of a round to the start of the next. A single costly round does not count, such as the
+ * one that fills the second generation, or the daily full comparison.
+ */
+export function plannedPeriodMsOf({ everyMs, isPaced, last }: Paced): number {
+  const [lastMs = 0, ...earlierMs] = (isPaced && last?.pace?.costsMs.toReversed()) || []
+  const affordableMs = Math.min(lastMs, Math.max(0, ...earlierMs)) / costShareMax
+  return Math.max(everyMs, Math.min(copyEveryMaxMs, toWholeSeconds(affordableMs)))
+}
+
+/** The time between two copies as it is now. After a slow round, the leader rests for half of `everyMs`. */
+export function periodMsOf(record: Paced): number {
+  const slowMs = (record.last?.pace?.roundMs ?? 0) + record.everyMs / 2
+  const plannedMs = plannedPeriodMsOf(record)
+  return slowMs > plannedMs ? toWholeSeconds(slowMs) : plannedMs
+}
+
+/** The most writes that a failover loses while the copies keep their pace: those until the next copy is safe. */
+export function lossMsOf(record: Paced): number {
+  return toWholeSeconds(periodMsOf(record) + (record.last?.pace?.lagMs ?? 0))
+}
+
+const toWholeSeconds = (ms: number): number => Math.ceil(ms / 1_000) * 1_000

@@ -1,0 +1,21 @@
+import { failsOver, hasOneWriterInChaos, losses, runsOn, scares } from './fenced-failover.js'
+import { lifeTimeoutMs } from './life.js'
+
+/** By their remainders, these put the database on the leader, on another manager and on a worker. */
+const seeds = Array.from({ length: Number(process.env['FENCE_SEEDS'] ?? 3) }, (_, at) => at)
+
+describe('a simulated database with x-failover', function () {
+  this.timeout(lifeTimeoutMs)
+
+  for (const [what, trouble] of Object.entries(losses))
+    it(`fails over in time, and never runs twice, if ${what}`, async () => {
+      for (const seed of seeds) await failsOver(seed, trouble)
+    })
+
+  for (const [what, trouble] of Object.entries(scares))
+    it(`runs on if ${what}`, async () => {
+      for (const seed of seeds) await runsOn(seed, trouble)
+    })
+
+  for (const seed of seeds) it(`seed ${seed}: never runs twice, whatever breaks`, () => hasOneWriterInChaos(seed))
+})

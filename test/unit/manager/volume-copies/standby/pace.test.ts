@@ -1,0 +1,72 @@
+import { strict as assert } from 'node:assert'
+import { freezeFaults } from '#manager/monitoring/problems/round-faults.js'
+import { lossMsOf, paceAfter, periodMsOf } from '#model/data/copy-pace.js'
+import { standbyStatusOf } from '#model/data/standby-status.js'
+import type { CopyPace, StandbyCopy } from '#model/data/volume-standby.js'
+import { StandbyFixture, twoCopies, withLabels } from './fixture.js'
+
+describe('the period of standby copies after some rounds', () => {
+  const [cheap, costly] = [
+    { roundMs: 1_000, pauseMs: 100, lagMs: 700 },
+    { roundMs: 9_500, pauseMs: 2_000, lagMs: 6_000 },
+  ]
+  function figuresAfter(rounds: (typeof cheap)[], isPaced = true): number[] {
+    const pace = rounds.reduce<CopyPace | undefined>(paceAfter, undefined)
+    const record = { everyMs: 10_000, isPaced, last: { pace } as StandbyCopy }
+    return [periodMsOf(record), lossMsOf(record)]
+  }
+
+  it('is the shortest after the first two, and after a single costly one', () => {
+    assert.deepEqual(figuresAfter([costly, costly, cheap]), [10_000, 11_000])
+    assert.deepEqual(figuresAfter([costly, costly]), [15_000, 21_000])
+    assert.deepEqual(figuresAfter([cheap, cheap, cheap, costly]), [15_000, 21_000])
+  })
+
+  it('pays for each round that is costly again, unless a label gives it', () => {
+    assert.deepEqual(figuresAfter([costly, costly, costly]), [63_000, 69_000])
+    assert.deepEqual(figuresAfter([cheap, costly, cheap, costly]), [63_000, 69_000])
+    assert.deepEqual(figuresAfter([costly, costly, costly], false), [15_000, 21_000])
+  })
+})
+
+describe('the rounds of x-failover', () => {
+  let standby: StandbyFixture
+  const labels = { 'skep.failover': 'auto' }
+  beforeEach(async () => void (standby = await StandbyFixture.start()))
+  afterEach(() => standby[Symbol.asyncDispose]())
+
+  /** Makes each capture freeze the tasks for 6 s. */
+  function slowDown(): void {
+    standby.node('n1').pauseMs = 6_000
+    standby.stepsMs.set('capture', 6_000)
+  }
+
+  async function countRounds(forMs: number): Promise<number> {
+    standby.asked.length = 0
+    await standby.pass(forMs)
+    return standby.asked.filter((one) => one === 'n1 capture').length
+  }
+
+  it('come less often while they are costly, also under a new leader, and are not overdue for that', async () => {
+    await standby.deploy({ ...withLabels({}), labels })
+    assert.equal(await countRounds(60_000), 6)
+    slowDown()
+    await standby.pass(40_000)
+    standby.replaceLeader()
+    assert.equal(await countRounds(155_000), 2)
+    const { store, clock } = standby.swarm.manager
+    const { State, Every } = standbyStatusOf(standby.record, false, clock.nowMs()).status
+    assert.deepEqual([State, Every, freezeFaults(store.view())], ['ok', '1m15s', []])
+    assert.ok(!standby.events.includes('overdue'))
+
+    standby.stepsMs.clear()
+    await standby.pass(80_000)
+    assert.equal(await countRounds(60_000), 6)
+  }).timeout(60_000)
+
+  it('keep the period of a label', async () => {
+    await standby.deploy({ ...withLabels({ ...twoCopies, 'skep.copy-every': '20s' }), labels })
+    slowDown()
+    assert.equal(await countRounds(120_000), 6)
+  }).timeout(60_000)
+})
