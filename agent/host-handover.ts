@@ -1,3 +1,4 @@
+import { must } from '#base/assert.js'
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
@@ -17,9 +18,7 @@ export const handoverMaxMs = copyMaxMs + 2 * silenceMaxMs
 
 export interface HandoverDeps {
   session: Pick<Session, 'describeAgain' | 'dispatcher'>
-  /** Tells this shutdown from every other. */
-  id: string
-  /** Whether a volume of this node asks for a standby copy. */
+  /** Whether a volume of this node has a standby copy. */
   hasCopies: boolean
   /** Stops all containers, and lets none start. False if one still runs. */
   stopContainers(): Promise<boolean>
@@ -35,10 +34,16 @@ export class HostHandover {
   /** For the node's description. */
   hostStop: HostStop | undefined
 
-  /** Never rejects: the host shuts down in any case. */
+  /** `id` tells this shutdown from every other. A later call changes nothing. */
+  begin(id: string): void {
+    this.hostStop ??= { id, hasStoppedContainers: false }
+  }
+
+  /** Call `begin` first. Never rejects: the host shuts down in any case. */
   async run(deps: HandoverDeps): Promise<void> {
-    const { session, id, clock, log } = deps
-    this.announce(deps, false)
+    const { session, clock, log } = deps
+    const { id } = must(this.hostStop, 'the shutdown has begun')
+    session.describeAgain()
     let known: Handover | undefined
     let heardAtMs = clock.monotonicMs()
     let untilMs = heardAtMs + copyMaxMs
@@ -54,18 +59,14 @@ export class HostHandover {
         if (answer.volumes.length > 0 && !this.hostStop?.hasStoppedContainers) {
           log.info('stopping the containers, for a last copy of their volumes', { volumes: answer.volumes })
           if (!(await deps.stopContainers())) return warnOfNoCopy(log, known)
-          this.announce(deps, true)
+          this.hostStop = { id, hasStoppedContainers: true }
+          session.describeAgain()
           untilMs = clock.monotonicMs() + copyMaxMs
         }
         heardAtMs = clock.monotonicMs()
       }
       await delay(clock, pollMs)
     }
-  }
-
-  private announce({ id, session }: HandoverDeps, hasStoppedContainers: boolean): void {
-    this.hostStop = { id, hasStoppedContainers }
-    session.describeAgain()
   }
 }
 

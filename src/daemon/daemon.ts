@@ -119,12 +119,13 @@ export interface RunningDaemon extends AsyncDisposable {
 
 /**
  * Creates all parts of one host's daemon in order. A reload changes `config`. `loadAgain` reads flags and file again.
+ * With `isHostStopping`, the daemon is only there for the shutdown of its host, and serves no API.
  */
 export async function startDaemon(
   config: DaemonConfig,
   log: AdjustableLogger,
   loadAgain: () => DaemonConfig,
-  rootless?: RootlessSession,
+  { rootless, isHostStopping = false }: { rootless?: RootlessSession | undefined; isHostStopping?: boolean },
 ): Promise<RunningDaemon> {
   const scope = new Scope()
   try {
@@ -134,7 +135,7 @@ export async function startDaemon(
     const rng = systemRng
     const ids = idSource(rng)
     // Lock the directories before anything is changed.
-    scope.use(await claimPidfile(config.pidfile))
+    if (!isHostStopping) scope.use(await claimPidfile(config.pidfile))
     const [dataRoot, execRoot] = [config['data-root'], config['exec-root']]
     scope.use(await lockFolder({ path: dataRoot, role: 'data', flag: 'data-root', mode: 0o710 }, clock, log))
     scope.use(await lockFolder({ path: execRoot, role: 'exec', flag: 'exec-root', mode: 0o711 }, clock, log))
@@ -142,7 +143,7 @@ export async function startDaemon(
     if (rootless) closeSync(rootless.lock)
     scope.use(await lockNetworks(log))
     const unitGroup = await openUnitGroup(scope, new EnginePaths(execRoot, dataRoot), log)
-    const addresses = await openServedAddresses(scope, config, clock, log)
+    const addresses = isHostStopping ? [] : await openServedAddresses(scope, config, clock, log)
     if (rootless) linkDockerSocket(config.host, process.env)
     const tools = await checkHost(hostCheckOptions(config))
     for (const warning of [...tools.warnings.map((text) => `WARNING: ${text}`), ...remoteApiWarnings(config)])
@@ -251,7 +252,9 @@ export async function startDaemon(
     const backups = await openBackups({ parts, agent, moments, swarm, config, restic, engineId: id, ids, clock, log })
     scope.use(backups.staged)
     scope.use(backups.kept).sweeper.start()
-    let withHost = false
+    let withHost = isHostStopping
+    // Already the first session has to say so.
+    if (withHost) agent.handover.begin(ids.objectId())
     // After the swarm's parts have ended, which would replace stopped containers.
     scope.defer(() =>
       withHost ? stopProxyWithHost({ execRoot, clock, log }, () => parts.engine.stopWithHost()) : undefined,
@@ -260,9 +263,7 @@ export async function startDaemon(
     scope.use(swarm)
     await swarm.start()
     scope.defer(() =>
-      withHost
-        ? swarm.membership && agent.handOver(swarm.membership.session, ids.objectId())
-        : announceShutdown(swarm, agent, log),
+      withHost ? swarm.membership && agent.handOver(swarm.membership.session) : announceShutdown(swarm, agent, log),
     )
     const schedules = scope.use(
       new DaemonBackupSchedules({
@@ -556,7 +557,7 @@ export async function startDaemon(
       log.info('metrics are served', { port: served.port })
     }
     // Many containers use the API too, such as dashboards, proxies and builders.
-    void parts.engine.startRestarting()
+    if (!isHostStopping) void parts.engine.startRestarting()
     log.info('skepd is ready')
     await serviceManager.ready()
     return {
@@ -566,7 +567,8 @@ export async function startDaemon(
         ),
       dumpState: async () => log.info('the state was written', { path: await dumper.write() }),
       prepareStop: async () => {
-        withHost = await serviceManager.isHostStopping()
+        withHost ||= await serviceManager.isHostStopping()
+        if (withHost) agent.handover.begin(ids.objectId())
         const containersSeconds = withHost ? parts.engine.longestStopSeconds() : 0
         const handoverMs = withHost && swarm.membership ? handoverMaxMs : 0
         const withinMs = (Math.max(1, config['shutdown-timeout']) + containersSeconds) * 1000 + handoverMs

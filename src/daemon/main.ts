@@ -120,7 +120,8 @@ async function main(words: readonly string[]): Promise<number> {
   setInterval(() => undefined, 3_600_000)
   if (stopsContainers) {
     try {
-      const { stopContainersWithoutDaemon } = await import('./stop-containers.js')
+      const { handOverWithoutDaemon, stopContainersWithoutDaemon } = await import('./stop-containers.js')
+      if (!rootless) await handOverWithoutDaemon(config, log)
       await stopContainersWithoutDaemon(config, log)
       return 0
     } catch (thrown) {
@@ -150,7 +151,7 @@ async function main(words: readonly string[]): Promise<number> {
         cause: thrown,
       })
     })
-    const daemon = await startDaemon(config, log, loadAgain, rootless)
+    const daemon = await startDaemon(config, log, loadAgain, { rootless })
     process.on('SIGHUP', () => daemon.reload())
     process.on(
       'SIGUSR1',

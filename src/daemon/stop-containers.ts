@@ -1,5 +1,7 @@
 import { join } from 'node:path'
 import { existsSync } from 'node:fs'
+import { withTimeout } from '#base/clock.js'
+import { unavailable } from '#base/errors.js'
 import { idSource } from '#base/id.js'
 import { Scope } from '#base/scope.js'
 import { stopProxyWithHost } from '#agent/http/proxy-shutdown.js'
@@ -8,6 +10,7 @@ import { EnginePaths } from '#engine/containers/paths.js'
 import { StateDb } from '#engine/containers/state-db.js'
 import { isAlive } from '#engine/kernel/process.js'
 import { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
+import { hasKeptSeries } from '#engine/volume/capture/kept-series.js'
 import { endStandIn } from '#node/probe-stand-in.js'
 import type { AdjustableLogger } from '#sys/logger.js'
 import { systemClock } from '#sys/system-clock.js'
@@ -16,6 +19,27 @@ import type { DaemonConfig } from './config.js'
 import { lockFolder } from './folder-lock.js'
 import { checkHost, hostCheckOptions } from './host-check.js'
 import { openHostParts } from './host-parts.js'
+
+const startMaxMs = 60_000
+
+/**
+ * If skepd was stopped before its host, and has left containers with standby copies, starts a daemon that hands their last
+ * writes over and stops them. A failure is only logged: the managers then wait for this host, because of that goodbye.
+ */
+export async function handOverWithoutDaemon(config: DaemonConfig, log: AdjustableLogger): Promise<void> {
+  const dataRoot = config['data-root']
+  const late = (): Error => unavailable('it takes too long')
+  try {
+    if (!(await hasKeptSeries(join(dataRoot, 'volumes'))) || !(await anyRuns(join(dataRoot, 'engine.db')))) return
+    const { startDaemon } = await import('./daemon.js')
+    const starting = startDaemon(config, log, () => config, { isHostStopping: true })
+    const daemon = await withTimeout(systemClock, startMaxMs, starting, late)
+    const { withinMs } = await daemon.prepareStop()
+    await withTimeout(systemClock, withinMs, Promise.resolve(daemon[Symbol.asyncDispose]()), late)
+  } catch (err) {
+    log.warn('cannot hand the last writes of this host over', { err })
+  }
+}
 
 /**
  * Stops the containers that run without a daemon, as the daemon does when the host shuts down: each gets its stop

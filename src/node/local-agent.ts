@@ -36,7 +36,6 @@ import type { Rng } from '#base/rng.js'
 import { Semaphore } from '#base/semaphore.js'
 import { Sequencer } from '#base/sequencer.js'
 import { newestContainerField } from '#model/containers/container-spec.js'
-import { mountsWithCopies } from '#model/data/copy-labels.js'
 import type { CsiRequest, CsiAnswer } from '#model/data/csi.js'
 import type { PortHolders } from '#model/hosts/port-holder.js'
 import type { Network } from '#model/network.js'
@@ -60,6 +59,7 @@ import { bootId, readSysctl } from '#engine/kernel/sysctl.js'
 import { readUsageCounters } from '#engine/containers/view/usage-counters.js'
 import { isLocalImage } from '#engine/image/local-image.js'
 import { keepForUser } from '#engine/image/service-images.js'
+import { hasKeptSeries } from '#engine/volume/capture/kept-series.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { version } from '#sys/version.js'
 import { familiarName, parseReference } from '#model/images/image-reference.js'
@@ -134,7 +134,7 @@ export class LocalAgent implements AgentSide, Disposable {
   private readonly files: TmpfsFileKeeper
   private readonly keptLogs: KeptLogs
   private readonly shutdowns: Bucket<string>
-  private readonly handover = new HostHandover()
+  readonly handover = new HostHandover()
 
   constructor(private readonly deps: LocalAgentDeps) {
     // The first use of a bucket writes, which a failed disk would refuse.
@@ -336,16 +336,14 @@ export class LocalAgent implements AgentSide, Disposable {
   }
 
   /** See `HostHandover`. */
-  handOver(session: HandoverDeps['session'], id: string): Promise<void> {
+  async handOver(session: HandoverDeps['session']): Promise<void> {
     const { parts, clock, log } = this.deps
-    const hasCopies =
-      this.copiedVolumes.describe().copied !== undefined ||
-      this.tasks().some(({ spec }) => mountsWithCopies(spec).length > 0)
+    const hasCopies = await hasKeptSeries(parts.volumes.root)
     const stopContainers = async (): Promise<boolean> => {
       await parts.engine.stopWithHost()
       return !parts.engine.all().some(({ isUp }) => isUp)
     }
-    return this.handover.run({ session, id, hasCopies, stopContainers, clock, log })
+    return this.handover.run({ session, hasCopies, stopContainers, clock, log })
   }
 
   /** After the next boot, the managers learn from this that the node was not lost. */

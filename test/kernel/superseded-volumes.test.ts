@@ -2,7 +2,8 @@ import { strict as assert } from 'node:assert'
 import { mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { supersededFindings } from '#daemon/doctor/move-findings.js'
-import type { MoveStep } from '#model/data/volume-move-steps.js'
+import { digestTree } from '#engine/volume/capture/tree-digest.js'
+import type { MoveStep, StepReport } from '#model/data/volume-move-steps.js'
 import { MoveNode } from '../support/data/move-node.js'
 
 describe('a node whose volumes another node has taken over', () => {
@@ -46,17 +47,52 @@ describe('a node whose volumes another node has taken over', () => {
     await assertKept()
     assert.match(
       supersededFindings(node.volumes.listLabels())[0]?.Message ?? '',
-      /^Volume data.old-move1 .* It has changed/,
+      /^A failover has dropped any writes after .* in the volume \w+.old-move1/,
     )
   })
 
-  it('says so if nothing has changed after the moment of the copy', async () => {
-    const { keptAside } = await node.finish({ ...step, ageMs: -5_000 })
-    assert.deepEqual(
-      keptAside,
-      keptNames.map((name) => ({ name, hasChanged: false })),
-    )
-    assert.match(supersededFindings(node.volumes.listLabels())[0]?.Message ?? '', /None of its files/)
+  describe('with a moment', () => {
+    const moment = { id: 'old-0a1b2c3d', stack: 'shop' }
+    const digestOf = async (name: string): Promise<Record<string, string>> => ({
+      [name]: await digestTree(node.volumes.folder(name), new AbortController().signal),
+    })
+    const listExpiring = async (): Promise<string[]> => {
+      const volumes = await Promise.all(listNames().map((name) => node.volumes.inspect(name)))
+      return volumes.flatMap(({ Name = '', Labels }) => (Labels?.['skep.kept-until'] ? Name : []))
+    }
+    const listChanged = ({ keptAside = [] }: StepReport): boolean[] => keptAside.map(({ hasChanged }) => hasChanged)
+
+    it('does not warn of volumes that equal the copy which went on, and lets them expire', async () => {
+      const digests = { ...(await digestOf('data')), ...(await digestOf('logs')) }
+      assert.deepEqual(listChanged(await node.finish({ ...step, moment, digests })), [false, false])
+      assert.deepEqual(supersededFindings(node.volumes.listLabels()), [])
+      assert.deepEqual(await listExpiring(), keptNames)
+    })
+
+    it('does not trust the times of files, which show no write after the copy', async () => {
+      const digests = await digestOf('data')
+      writeFileSync(fileOf('data'), 'lost data')
+      assert.deepEqual(listChanged(await node.finish({ ...step, ageMs: -5_000, moment, digests })), [true, true])
+      assert.deepEqual(await listExpiring(), [])
+    })
+
+    it('trusts a last copy, unless something has written since', async () => {
+      const lossless = { ...step, moment, isLossless: true }
+      assert.deepEqual(listChanged(await node.finish({ ...lossless, volumes: ['data'], ageMs: -5_000 })), [false])
+      assert.deepEqual(listChanged(await node.finish({ ...lossless, volumes: ['logs'], moveId: 'move2' })), [true])
+    })
+
+    it('warns once of volumes that have failed over one by one, and keeps the unchanged one too', async () => {
+      await node.finish({ ...step, moment, volumes: ['logs'], digests: await digestOf('logs') })
+      await node.finish({ ...step, moment, volumes: ['data'], moveId: 'move2' })
+      assert.deepEqual(await listExpiring(), [])
+      const [finding, ...others] = supersededFindings(node.volumes.listLabels(), 'host2')
+      assert.deepEqual(others, [])
+      assert.match(
+        finding?.Remedy ?? '',
+        /"skep restore shop --at old-0a1b2c3d --as shop-dropped".*"skep --node host2 volume rm data.old-move2 logs.old-move1"/,
+      )
+    })
   })
 
   it('waits until its task has stopped, and lets nothing start meanwhile', async () => {

@@ -8,7 +8,14 @@ import { findLastChange } from '#engine/volume/last-change.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { asksForBackups, BackupLabel, mergeVolumeLabels } from '#model/data/backup-labels.js'
-import { asideName, describeRestored, keptAsideLabel } from '#model/data/kept-volume.js'
+import {
+  asideName,
+  changedLaterLabel,
+  describeRestored,
+  keptAsideLabel,
+  keptUntilLabel,
+  momentLabel,
+} from '#model/data/kept-volume.js'
 import {
   backedUpWithLabel,
   backupSeriesLabel,
@@ -74,7 +81,8 @@ export class HostCopies {
     for (const name of volumes.listLabels().keys()) {
       if (!(await this.isKeptCopy(name, volume))) continue
       // A database that somebody starts on it to look for rows does not make it a newer copy.
-      copies.push({ kind: 'kept', ...(await this.measure(name, volumes.createdMsOf(name), limit.signal)) })
+      const marks = readMarks((await volumes.inspect(name)).Labels ?? {})
+      copies.push({ kind: 'kept', ...marks, ...(await this.measure(name, volumes.createdMsOf(name), limit.signal)) })
     }
     const movedTo = isHere ? undefined : this.findDestination(volume)
     const repository = asksForBackups(labels) ? labels[BackupLabel.repository] : undefined
@@ -200,6 +208,15 @@ export class HostCopies {
     const records = this.deps.moves.list().map(({ value }) => value)
     const departures = records.filter(({ departure, volumes }) => departure && volumes.includes(volume))
     return departures.sort((a, b) => b.changedMs - a.changedMs)[0]?.departure?.targetName
+  }
+}
+
+function readMarks(labels: Record<string, string>): Pick<HeldCopy, 'momentId' | 'hasDroppedWrites' | 'untilMs'> {
+  const [momentId, untilMs] = [labels[momentLabel], Date.parse(labels[keptUntilLabel] ?? '')]
+  return {
+    ...(momentId !== undefined && { momentId }),
+    ...(labels[changedLaterLabel] === 'true' && { hasDroppedWrites: true }),
+    ...(untilMs > 0 && { untilMs }),
   }
 }
 

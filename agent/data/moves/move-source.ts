@@ -20,7 +20,7 @@ import {
   type MoveState,
   type VolumeDetails,
 } from './move-records.js'
-import { markSuperseded } from './superseded.js'
+import { markSuperseded, scheduleExpiry } from './superseded.js'
 
 /** The leader has seen the tasks stop before it asks for the hold, so only their clean-up is left to wait for. */
 const stopTimeoutMs = 20_000
@@ -124,7 +124,7 @@ export class MoveSource {
 
   /** Tasks may take as long to stop as they like. The lock keeps them from starting again. */
   async supersede(
-    { moveId, volumes: names, ageMs, departure }: MoveStep & { step: 'supersede' },
+    { moveId, volumes: names, ageMs, departure, isLossless, digests, moment }: MoveStep & { step: 'supersede' },
     signal: AbortSignal,
   ): Promise<KeptVolume[]> {
     const { volumes, records, clock } = this.deps
@@ -145,8 +145,15 @@ export class MoveSource {
       await this.end(moveId, 'setAside', names)
     }
     const kept: KeptVolume[] = []
-    for (const name of names.map((one) => asideName(one, moveId)))
-      if (volumes.has(name)) kept.push(await markSuperseded(this.deps, name, momentMs, signal))
+    for (const name of names.filter((one) => volumes.has(asideName(one, moveId)))) {
+      const successor = {
+        digest: digests && Object.hasOwn(digests, name) ? digests[name] : undefined,
+        isLossless,
+        moment,
+      }
+      kept.push(await markSuperseded(this.deps, asideName(name, moveId), momentMs, signal, successor))
+    }
+    if (moment) await scheduleExpiry(this.deps, moment)
     return kept
   }
 

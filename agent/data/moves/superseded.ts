@@ -1,21 +1,71 @@
-import { programEnvironment } from '#engine/volume/programs.js'
-import { changedLaterLabel, supersededLabel, type KeptVolume } from '#model/data/kept-volume.js'
-import { exec } from '#sys/exec.js'
-import type { MoveDeps } from './move-records.js'
+import { digestTree } from '#engine/volume/capture/tree-digest.js'
+import { findChangeSince } from '#engine/volume/changed-since.js'
+import {
+  changedLaterLabel,
+  momentLabel,
+  momentStackLabel,
+  supersededLabel,
+  type DroppedMoment,
+  type KeptVolume,
+} from '#model/data/kept-volume.js'
+import { keptUntilMs, type MoveDeps } from './move-records.js'
 
-/** Labels a volume that was set aside after a takeover, so that `doctor` names it for as long as it exists. */
+type Deps = Pick<MoveDeps, 'volumes' | 'environment'>
+
+/** What is known about the copy that went on in a volume's place. */
+interface Successor {
+  /** See `digestTree`. */
+  digest?: string | undefined
+  /** It was made after this host's containers had stopped. */
+  isLossless?: boolean | undefined
+  moment?: DroppedMoment | undefined
+}
+
+/** Labels a volume that was set aside after a takeover, so that `doctor` names it for as long as it has dropped writes. */
 export async function markSuperseded(
-  { volumes, environment }: Pick<MoveDeps, 'volumes' | 'environment'>,
+  deps: Deps,
   name: string,
   momentMs: number,
   signal: AbortSignal,
+  successor: Successor = {},
 ): Promise<KeptVolume> {
-  // The time of a status change cannot be set back, and a removed file shows in its directory. Some file systems keep
-  // whole seconds only.
-  const args = [volumes.folder(name), '-newerct', `@${Math.max(0, Math.floor(momentMs / 1000) - 1)}`, '-print', '-quit']
-  const { stdout, code } = await exec('find', args, { env: programEnvironment(environment), signal })
-  const hasChanged = stdout !== '' || code !== 0
-  const marks = { [supersededLabel]: new Date(momentMs).toISOString(), [changedLaterLabel]: String(hasChanged) }
-  await volumes.changeLabels(name, (labels) => ({ ...labels, ...marks }))
+  const hasChanged = !(await isProvedUnchanged(deps, name, momentMs, successor, signal))
+  signal.throwIfAborted()
+  const { moment } = successor
+  const marks = {
+    [supersededLabel]: new Date(momentMs).toISOString(),
+    [changedLaterLabel]: String(hasChanged),
+    ...(moment && { [momentLabel]: moment.id }),
+    ...(moment?.stack && { [momentStackLabel]: moment.stack }),
+  }
+  await deps.volumes.changeLabels(name, (labels) => ({ ...labels, ...marks }))
   return { name, hasChanged }
+}
+
+/**
+ * The times of files alone prove nothing: a clock may have been set, a write to mapped memory sets no time, and a power
+ * cut may keep a write but lose its time. After a last copy, they only have to show what has happened since the boot.
+ */
+async function isProvedUnchanged(
+  { volumes, environment }: Deps,
+  name: string,
+  momentMs: number,
+  { digest, isLossless }: Successor,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const folder = volumes.folder(name)
+  if (digest !== undefined) return digest === (await digestTree(folder, signal).catch(() => undefined))
+  if (!isLossless) return false
+  return (await findChangeSince(folder, momentMs, { environment, signal, entriesMax: Infinity })) === 'unchanged'
+}
+
+/**
+ * The old copies of a moment expire like those of a move if none has dropped writes. Otherwise all stay, because a row
+ * may need a file that has not changed.
+ */
+export async function scheduleExpiry(deps: MoveDeps, { id }: DroppedMoment): Promise<void> {
+  const copies = [...deps.volumes.listLabels()].filter(([, labels]) => labels[momentLabel] === id)
+  const untilMs = copies.every(([, labels]) => labels[changedLaterLabel] === 'false') ? keptUntilMs(deps) : undefined
+  // All at once, so that the decision of another move of this moment cannot come in between.
+  await Promise.all(copies.map(([name]) => deps.volumes.keepUntil(name, untilMs)))
 }

@@ -125,7 +125,7 @@ export class NodeStandbys {
     const copies = this.copiesOf(standbyId)
     if (step.step === 'prepare') await copies.prepare(step.roundId, signal)
     else if (step.step === 'receive') await copies.receive({ ...step, details: readDetails(step.details) }, signal)
-    else if (step.step === 'adopt') await copies.adopt(step.moveId)
+    else if (step.step === 'adopt') return { digests: await copies.adopt(step.moveId), kept: copies.listKept() }
     else if (step.step === 'discard') {
       const kept = await copies.discard(step.originals)
       this.copies.delete(standbyId)

@@ -13,6 +13,7 @@ import { nextSeries } from '#model/data/backup-lineage.js'
 import { asideName, keptAsideLabel } from '#model/data/kept-volume.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import type { StandbyReport, VolumeMark } from '#model/data/volume-standby-steps.js'
+import { digestSmallVolumes } from './adoption-digests.js'
 import { SpareVolume } from './spare-volume.js'
 import {
   momentService,
@@ -119,15 +120,23 @@ export class StandbyCopies {
     return { volumes: volumes.map(({ name }) => name), ageMs: Math.max(0, this.deps.clock.nowMs() - momentMs) }
   }
 
-  async adopt(moveId: string): Promise<void> {
+  /** Returns the hashes of the small volumes. */
+  async adopt(moveId: string): Promise<Record<string, string>> {
     this.prepared = undefined
     await this.finishBegun()
-    if (this.record.adoption?.moveId === moveId) return
-    for (const { name } of this.needGood().volumes) this.checkUnused(name)
+    if (this.record.adoption?.moveId === moveId) return this.record.adoption.digests ?? {}
+    const good = this.needGood()
+    for (const { name } of good.volumes) this.checkUnused(name)
     // The tasks will need the room.
     await this.remove(this.spare)
-    await this.save({ ...this.record, adoption: { moveId, isDone: false } })
+    const digests = await digestSmallVolumes(
+      good.volumes,
+      (name) => this.pathOf(good.name, name, '_data'),
+      this.deps.clock,
+    )
+    await this.save({ ...this.record, adoption: { moveId, isDone: false, digests } })
     await this.finishBegun()
+    return digests
   }
 
   /** Names a copy that was recently found to be wrong. */

@@ -38,7 +38,7 @@ export interface CopyRecord {
   /** A former good generation, with those of its volumes that have yet to be kept aside. */
   leaving?: Generation
   /** The promotion that takes, or has taken, the good generation into use. */
-  adoption?: { moveId: string; isDone: boolean }
+  adoption?: { moveId: string; isDone: boolean; digests?: Record<string, string> }
   /** The volumes that were made by keeping copies aside. */
   kept: string[]
 }

@@ -503,6 +503,16 @@ export class VolumeStore {
     })
   }
 
+  /** Sets when a volume that was set aside expires. Without a time, it stays. */
+  keepUntil(name: string, untilMs: number | undefined): Promise<void> {
+    return this.changes.run(name, async () => {
+      const record = this.records.get(name)
+      if (!record?.keptAside || record.keptAside.untilMs === untilMs) return
+      const { untilMs: _, ...former } = record.keptAside
+      await this.records.save(name, { ...record, keptAside: { ...former, ...(untilMs !== undefined && { untilMs }) } })
+    })
+  }
+
   /** Removes the volumes that were set aside and whose time is over, unless a container names them. */
   async removeExpired(): Promise<void> {
     const isExpired = (name: string): boolean =>

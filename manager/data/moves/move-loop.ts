@@ -12,6 +12,7 @@ import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { assignMoment } from '../rules/dropped-moments.js'
 import { lastMoveFrom } from '../rules/volume-homes.js'
 
 export interface MoveLoopDeps extends LoopDeps, StepDeps {}
@@ -111,11 +112,13 @@ class MoveLoop implements LoopHandler {
       return change((tx, current) => current.error === error || tx.update('volumeMove', { ...current, error }))
     }
     if (move.takeover && awaitsSource(move)) {
-      const keptAside = await steps.supersede(move.takeover).catch(async (thrown: unknown) => {
+      const moment = await deps.store.update((tx) => assignMoment(tx, move.id))
+      const begun = { ...move.takeover, ...(moment && { moment }) }
+      const keptAside = await steps.supersede(begun).catch(async (thrown: unknown) => {
         await noteError(thrown)
         throw thrown
       })
-      const takeover = { ...move.takeover, isSetAside: true, keptAside }
+      const takeover = { ...begun, isSetAside: true, keptAside }
       return change((tx, current) => tx.update('volumeMove', { ...current, takeover, error: '', uncleanNodeIds: [] }))
     }
     if (nodeId !== undefined) {

@@ -3,7 +3,7 @@ import { errorCodeOf, kindOf, messageOf, StatusError, withMessage } from '#base/
 import { asideName, type KeptVolume } from '#model/data/kept-volume.js'
 import type { Takeover, VolumeMove } from '#model/data/volume-move.js'
 import type { Departure, MoveStep, StepReport } from '#model/data/volume-move-steps.js'
-import type { StandbyStep } from '#model/data/volume-standby-steps.js'
+import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
 import { NodeState } from '#model/node.js'
 import { ask, type AskDeps, type Question } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -21,7 +21,7 @@ export interface StepDeps extends AskDeps {
   allowImage(nodeId: string, imageId: string): Disposable
 }
 
-export type Progress = Partial<Pick<VolumeMove, 'totalBytes' | 'copiedBytes'>>
+export type Progress = Partial<Pick<VolumeMove, 'totalBytes' | 'copiedBytes' | 'takeover'>>
 
 type Step<S = MoveStep> = S extends unknown ? Omit<S, 'moveId' | 'volumes'> : never
 
@@ -32,6 +32,7 @@ const retriesMax = 30
 const holdAnswersMax = 30
 /** Keeps a node that answers at once from being asked in a tight loop. */
 const pollDelayMs = 20
+const digestLengthMax = 64
 
 /** Has the nodes do their steps of one move. Everything here can be repeated by the next leader. */
 export class MoveSteps {
@@ -69,10 +70,22 @@ export class MoveSteps {
   }
 
   /** Has the source of a takeover set its outdated volumes aside. */
-  async supersede({ momentMs }: Pick<Takeover, 'momentMs'>): Promise<KeptVolume[]> {
+  async supersede({
+    momentMs,
+    isLossless,
+    digests,
+    moment,
+  }: Pick<Takeover, 'momentMs' | 'isLossless' | 'digests' | 'moment'>): Promise<KeptVolume[]> {
     const { id, sourceId, volumes } = this.move
     const ageMs = this.deps.clock.nowMs() - momentMs
-    const report = await this.runStep(sourceId, { step: 'supersede', ageMs, departure: this.describeDeparture() })
+    const report = await this.runStep(sourceId, {
+      step: 'supersede',
+      ageMs,
+      departure: this.describeDeparture(),
+      ...(isLossless && { isLossless }),
+      ...(digests && { digests: digests.byVolume }),
+      ...(moment && { moment }),
+    })
     return volumes.flatMap((volume) => {
       const kept = report.keptAside?.find(({ name }) => name === asideName(volume, id))
       return kept ?? []
@@ -90,10 +103,17 @@ export class MoveSteps {
     }
   }
 
-  private async adoptStandbyCopy(standbyId: string): Promise<void> {
-    const question: StandbyStep = { step: 'adopt', standbyId, moveId: this.move.id }
-    while (!(await this.ask(this.move.targetId, questions.volumeStandby, question)).isDone)
+  private async adoptStandbyCopy(takeover: Takeover): Promise<void> {
+    const { id, targetId, volumes } = this.move
+    const question: StandbyStep = { step: 'adopt', standbyId: takeover.standbyId, moveId: id }
+    let report: StandbyReport
+    while (!(report = await this.ask(targetId, questions.volumeStandby, question)).isDone)
       await delay(this.deps.clock, pollDelayMs, this.signal)
+    const digests = Object.entries(report.digests ?? {}).filter(
+      ([name, digest]) => volumes.includes(name) && digest.length <= digestLengthMax,
+    )
+    if (digests.length > 0)
+      await this.noteProgress({ takeover: { ...takeover, digests: { byVolume: Object.fromEntries(digests) } } })
   }
 
   private describeDeparture(): Departure {
@@ -106,7 +126,7 @@ export class MoveSteps {
     const { sourceId, targetId, phase, takeover } = this.move
     const ofDirectory = directoryMoveOf(this.deps.store.view(), this.move)
     if (takeover) {
-      await this.adoptStandbyCopy(takeover.standbyId)
+      await this.adoptStandbyCopy(takeover)
     } else if (ofDirectory && phase !== 'switched') {
       await this.runDirectoryPhase(ofDirectory)
     } else if (phase === 'checking') {

@@ -1,8 +1,9 @@
+import { groupBy } from '#base/group.js'
 import { asSentence } from '#base/sentence.js'
 import { backupRemedy, describeBackupFault } from '#model/data/backup-status.js'
 import { describeStandbyFault, standbyStatusOf, type VolumeStandbyStatus } from '#model/data/standby-status.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import { byCreation } from '#model/data/volume-move.js'
+import { awaitsSource, byCreation } from '#model/data/volume-move.js'
 import {
   describeMoveInParts,
   encodeVolumeMove,
@@ -20,6 +21,7 @@ import { receivedErrorCode } from '#model/monitoring/stored-text.js'
 import { adviseVolume } from '#model/data/path-gap.js'
 import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
 import { listBackupStatuses } from '../../data/rules/backup-statuses.js'
+import { outageKeyOf } from '../../data/rules/dropped-moments.js'
 import { findRejoinedNode, suggestForLostVolume } from '../../data/rules/home-advice.js'
 import { findMoveWait } from '../../data/rules/moving-tasks.js'
 import { listProtectionGaps } from '../../data/rules/protection-gaps.js'
@@ -31,17 +33,31 @@ export function moveFaults(tx: ReadTx): Fault[] {
   const moves = latestMoves(tx.list('volumeMove').toSorted(byCreation).map(encodeVolumeMove))
   // A restored swarm does not know how the move has ended, until it has found the data. Its tasks say what they wait for.
   const isLost = ({ Volumes }: VolumeMoveJson): boolean => holdsSchedules(tx) && awaitsRestore(tx, Volumes)
-  return moves
-    .filter((move) => isUnfinishedMove(move) && !isLost(move))
-    .map((move) => ({
-      ...placeOf(tx, move.Volumes, move.SourceID, [move.TargetID]),
-      code: 'volume-move',
-      level: 'warning',
-      message: describeMoveInParts(move).map(asSentence).join(' '),
-      remedy: moveRemedy(tx, move),
-      isPassing:
-        !moveHasEnded(move) && (move.Error === '' || (moveAwaitsMembers(move) && !hasTooManyMembers(tx, move))),
-    }))
+  const unfinished = moves.filter((move) => isUnfinishedMove(move) && !isLost(move))
+  return joinTakeovers(tx, unfinished).map((move) => ({
+    ...placeOf(tx, move.Volumes, move.SourceID, [move.TargetID]),
+    code: 'volume-move',
+    level: 'warning',
+    message: describeMoveInParts(move).map(asSentence).join(' '),
+    remedy: moveRemedy(tx, move),
+    isPassing: !moveHasEnded(move) && (move.Error === '' || (moveAwaitsMembers(move) && !hasTooManyMembers(tx, move))),
+  }))
+}
+
+/** The volumes of a stack may fail over one by one. What they have lost with one node is one warning. */
+function joinTakeovers(tx: ReadTx, moves: readonly VolumeMoveJson[]): VolumeMoveJson[] {
+  const keyOf = ({ ID }: VolumeMoveJson): string => {
+    const move = tx.get('volumeMove', ID)
+    return move && awaitsSource(move) && move.error === '' ? outageKeyOf(tx, move) : ID
+  }
+  const lossOf = ({ Takeover }: VolumeMoveJson): number => Takeover?.LostSeconds ?? 0
+  return [...groupBy(moves, keyOf).values()].flatMap((same) => {
+    const [worst] = same.toSorted((a, b) => lossOf(b) - lossOf(a))
+    if (!worst?.Takeover || same.length === 1) return same
+    const [AsOf = ''] = same.map(({ Takeover }) => Takeover?.AsOf ?? '').sort()
+    const TargetName = [...new Set(same.map((one) => one.TargetName))].join(' and ')
+    return { ...worst, Volumes: same.flatMap((one) => one.Volumes), TargetName, Takeover: { ...worst.Takeover, AsOf } }
+  })
 }
 
 function awaitsRestore(tx: ReadTx, [volume = '']: readonly string[]): boolean {

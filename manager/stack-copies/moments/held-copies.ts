@@ -1,16 +1,16 @@
 /* The moments that no snapshot records: a removal, and volumes that were set aside or removed one by one. */
-import { createHash } from 'node:crypto'
 import { must } from '#base/assert.js'
 import { groupBy } from '#base/group.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { Actor } from '#model/access/actor.js'
 import { heldAtPath, heldInVolume } from '#model/backups/kept-set.js'
 import type { SavedGroup, SavedSource, StackDescription } from '#model/backups/stack-backup.js'
-import { removalMomentId, type MomentList } from '#model/backups/stack-moment.js'
+import { isOldCopyId, removalMomentId, type MomentList } from '#model/backups/stack-moment.js'
 import { removalKeptForMs, type StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { momentMsOf } from '#model/data/volume-copy.js'
 import { nodeName } from '#model/node.js'
 import type { ChangeDeps } from '../../control/deps.js'
+import { oldCopyIdOf } from '../../data/rules/dropped-moments.js'
 import { membersOf } from '../../stacks/rules/members.js'
 import type { ReadTx } from '../../store/store.js'
 import { rightsOf } from '../../users/rules/rights.js'
@@ -22,7 +22,6 @@ import { withData } from '../rules/snapshot-parts.js'
 import { listSnapshots } from '../rules/snapshots.js'
 import type { NodeMoment } from './describe.js'
 
-export const oldCopyIdPrefix = 'old-'
 const askedAtOnce = 4
 
 interface HeldVolume {
@@ -31,6 +30,8 @@ interface HeldVolume {
   isRemoved: boolean
   /** The volumes that were set aside together share it. */
   occasion: string
+  hasDroppedWrites?: boolean | undefined
+  untilMs?: number | undefined
   nodeId: string
   nodeName: string
   timeMs: number
@@ -114,12 +115,16 @@ async function listHeldVolumes(
       const { ID: id, NodeID: nodeId, NodeName: host, Bytes: bytes = 0 } = copy
       // The clock of a node may differ from the leader's, which has dated the stack's removal.
       const ageMs = lineage.answers.get(nodeId)?.removed?.find((one) => one.id === id)?.ageMs
+      const { momentId, hasDroppedWrites, untilMs } =
+        lineage.answers.get(nodeId)?.copies.find((one) => one.id === id) ?? {}
       const found =
         ageMs === undefined
           ? {
               heldAs: heldInVolume(id),
               isRemoved: false,
-              occasion: id.slice(id.lastIndexOf('.')),
+              occasion: momentId !== undefined && isOldCopyId(momentId) ? momentId : id.slice(id.lastIndexOf('.')),
+              hasDroppedWrites,
+              untilMs,
               timeMs: momentMsOf(copy),
             }
           : { heldAs: id, isRemoved: true, occasion: id, timeMs: deps.clock.nowMs() - ageMs }
@@ -172,7 +177,7 @@ function describeOldCopies(
   key: string,
   volumes: readonly HeldVolume[],
 ): NodeMoment | undefined {
-  const { nodeId, nodeName: host, isRemoved } = must(volumes[0], 'a group has a member')
+  const { nodeId, nodeName: host, isRemoved, occasion } = must(volumes[0], 'a group has a member')
   const timeMs = Math.max(...volumes.map((one) => one.timeMs))
   const findGroup = ({ volume }: HeldVolume): SavedGroup | undefined => {
     const groups = present.data.filter(({ sources }) => sources.some(({ name }) => name === volume))
@@ -185,11 +190,15 @@ function describeOldCopies(
   })
   // A volume without a time is empty.
   if (data.length === 0 || timeMs === 0) return undefined
+  const ofAside = volumes.some((one) => one.hasDroppedWrites)
+    ? 'with the writes that a failover dropped'
+    : 'set aside by a failover, move or restore'
+  const untilMs = Math.min(...volumes.map((one) => one.untilMs ?? Infinity))
   return {
-    id: oldCopyIdPrefix + createHash('sha256').update(key).digest('hex').slice(0, 8),
+    id: isOldCopyId(occasion) ? occasion : oldCopyIdOf(key),
     kind: 'old-copy',
-    reason: isRemoved ? 'a removed volume' : 'set aside by a failover, move or restore',
+    reason: isRemoved ? 'a removed volume' : ofAside,
     description: withData({ ...present, timeMs }, data),
-    expiresAtMs: isRemoved ? timeMs + removalKeptForMs : 0,
+    expiresAtMs: isRemoved ? timeMs + removalKeptForMs : untilMs < Infinity ? untilMs : 0,
   }
 }

@@ -8,7 +8,7 @@ import { Semaphore } from '#base/semaphore.js'
 import { asSentence } from '#base/sentence.js'
 import type { BackupStatus } from '#model/data/backup-status.js'
 import { sessionKey, type DoctorReport, type Finding, type HostReport } from '#model/monitoring/doctor-report.js'
-import type { Node } from '#model/node.js'
+import { nodeName, type Node } from '#model/node.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { Site } from '#model/monitoring/site.js'
@@ -200,6 +200,12 @@ export class Doctor {
   }
 
   /** With several managers, the swarm itself outlives this host. */
+  /** Undefined outside of a swarm. */
+  private findOwnName(): string | undefined {
+    const { membership } = this.deps.swarm
+    return membership?.ownRecord ? nodeName(membership.ownRecord) : membership?.identity.nodeId
+  }
+
   private listSchedules(): { what: string; status: BackupStatus }[] {
     const { schedules, swarmSchedule, swarm, clock } = this.deps
     const ofVolumes = schedules.listHere().map(({ volume, status }) => ({ what: `volume ${volume}`, status }))
@@ -286,7 +292,7 @@ export class Doctor {
       ...(await this.deps.writerGuard.listFindings()),
       // A host without volumes or without btrfs-progs has nothing to report.
       ...(await snapshotFindings(parts.volumes).catch(() => [])),
-      ...supersededFindings(parts.volumes.listLabels()),
+      ...supersededFindings(parts.volumes.listLabels(), this.findOwnName()),
       ...backupFindings(this.deps.schedules.listHere(except)),
       ...(await this.backupPlaces.listFindings(this.listSchedules())),
       ...swarmBackupFindings(this.deps.swarmSchedule.status()).map((one) => withCode('swarm-backup-late', one)),

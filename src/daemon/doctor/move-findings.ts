@@ -1,22 +1,40 @@
-import { changedLaterLabel, supersededLabel } from '#model/data/kept-volume.js'
+import { groupBy } from '#base/group.js'
+import { restoreCommand } from '#model/backups/stack-moment.js'
+import { changedLaterLabel, momentLabel, momentStackLabel, supersededLabel } from '#model/data/kept-volume.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 
-/** The volumes of this host that were set aside after a promotion or a restore elsewhere, given the labels of all. */
-export function supersededFindings(volumes: ReadonlyMap<string, Record<string, string>>): Finding[] {
-  return [...volumes].flatMap(([name, { [supersededLabel]: asOf, [changedLaterLabel]: changed }]): Finding[] => {
+/**
+ * One warning for each failover or restore elsewhere whose dropped writes this host keeps, given the labels of all its
+ * volumes. `node` is the host's name in its swarm, if it has one.
+ */
+export function supersededFindings(volumes: ReadonlyMap<string, Record<string, string>>, node?: string): Finding[] {
+  const timeOf = (labels: Record<string, string>): string => labels[supersededLabel] ?? ''
+  // The newest first, because the managers take only so many findings of a node.
+  const kept = [...volumes]
+    .filter(([, labels]) => timeOf(labels) !== '')
+    .sort(([, a], [, b]) => timeOf(b).localeCompare(timeOf(a)))
+  return [...groupBy(kept, ([name, labels]) => labels[momentLabel] ?? name).values()].flatMap((copies): Finding[] => {
+    const changed = copies.map(([, labels]) => labels).filter((labels) => labels[changedLaterLabel] !== 'false')
+    const [asOf] = changed.map(timeOf).sort()
     if (asOf === undefined) return []
-    const state =
-      changed === 'false'
-        ? 'None of its files shows a later change'
-        : 'It has changed after that, and only it has those writes'
+    const names = copies.map(([name]) => name).sort()
+    const [first = ''] = names
+    const { [momentLabel]: id, [momentStackLabel]: stack } = changed[0] ?? {}
+    const removal = `"skep ${node === undefined ? '' : `--node ${node} `}volume rm ${names.join(' ')}"`
+    const place = `${names.length === 1 ? 'volume' : 'volumes'} ${names.join(', ')}`
+    const opening =
+      stack && id
+        ? `Open them beside production with "${restoreCommand(stack, id)} --as ${stack}-dropped"`
+        : `Mount ${names.length === 1 ? 'it' : 'them'} in a container`
     return [
       {
         Check: 'volume kept aside',
         Code: 'volume-kept-aside',
-        Subject: { Kind: 'volume', ID: name, Name: name },
+        Subject: { Kind: 'volume', ID: first, Name: first },
+        ...(stack && { Key: stack }),
         Level: 'warning',
-        Message: `Volume ${name} is kept aside, because another node took over with a copy from ${asOf}. ${state}.`,
-        Remedy: `Copy out what you need, then run "skep volume rm ${name}" on this node.`,
+        Message: `A failover${stack ? ` of ${stack}` : ''} has dropped any writes after ${asOf}. They are kept aside in the ${place}.`,
+        Remedy: `${opening}, and copy out what you need. Then ${removal} deletes them, and ends this warning.`,
       },
     ]
   })

@@ -56,6 +56,7 @@ function affects(parts: StackParts, finding: StatusFinding, hostId: string | und
   // Doctor has followed only the visitors of this stack.
   if (isAboutVisitors(finding) || ServiceIDs.some((id) => parts.serviceIds.has(id))) return true
   const { Kind: kind, ID: id = '' } = Subject ?? {}
+  if (Code === 'volume-kept-aside') return Key === parts.name
   if (kind === 'stack') return id === parts.name
   if (kind === 'service') return parts.serviceIds.has(id)
   if (kind === 'volume') return parts.volumes.has(id)

@@ -81,6 +81,11 @@ export function parseRevisionAfter(id: string): number | undefined {
   return digits === undefined ? undefined : Number(digits)
 }
 
+/** The ids of the moments of kind `old-copy` begin with it. */
+export const oldCopyIdPrefix = 'old-'
+
+export const isOldCopyId = (id: string): boolean => /^old-[0-9a-f]{8}$/.test(id)
+
 export const restoreCommand = (stack: string, id: string): string => `skep restore ${stack} --at ${id}`
 
 export function encodeMoment(moment: StackMoment): StackMomentJson {

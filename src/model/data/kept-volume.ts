@@ -7,13 +7,24 @@ export const keptUntilLabel = 'skep.kept-until'
 /** On a volume that was set aside after a takeover: the time of the copy that went on in its place, in RFC 3339. */
 export const supersededLabel = 'skep.superseded-as-of'
 
-/** Beside `supersededLabel`: `true` if the volume has changes from after that time, else `false`. */
+/** Beside `supersededLabel`: `false` if the volume is known to have no changes from after that time, else `true`. */
 export const changedLaterLabel = 'skep.changed-later'
+
+/** Beside `supersededLabel`: the id and the stack of its `DroppedMoment`. */
+export const momentLabel = 'skep.moment'
+export const momentStackLabel = 'skep.moment-of'
+
+/** The volumes of a stack that a node has set aside after one outage, as a moment of `skep restore`. */
+export interface DroppedMoment {
+  id: string
+  /** Empty for services outside stacks. */
+  stack: string
+}
 
 /** A volume that was set aside after a takeover. */
 export interface KeptVolume {
   name: string
-  /** Whether the times of its files show a change after the moment of the copy that went on. */
+  /** False only if it is known to have no write that the copy which went on lacks. */
   hasChanged: boolean
 }
 

@@ -48,6 +48,10 @@ export interface HeldCopy {
   /** These two tell the volume from others of its name. */
   createdMs?: number
   series?: string
+  /** Of a kept copy: the id of its `DroppedMoment`, whether it has dropped writes, and when it expires. */
+  momentId?: string
+  hasDroppedWrites?: boolean
+  untilMs?: number
 }
 
 /** What a node has of a volume. */

@@ -1,4 +1,4 @@
-import type { KeptVolume } from './kept-volume.js'
+import type { DroppedMoment, KeptVolume } from './kept-volume.js'
 import type { ContainerSpec } from '../containers/container-spec.js'
 import type { CopyStamp } from './volume-stamp.js'
 
@@ -56,9 +56,16 @@ export type MoveStep = { moveId: string; volumes: string[] } & (
       departure?: Departure
     }
   | /**
-   * Source of a takeover, as its only step: once no container has the volumes, they are kept aside for good. The copy
-   * that went on has the writes that are older than `ageMs`. Reports `keptAside`.
-   */ { step: 'supersede'; ageMs: number; departure?: Departure }
+   * Source of a takeover, as its only step: once no container has the volumes, they are kept aside. The copy that went
+   * on has the writes that are older than `ageMs`. See `Takeover` for the other fields. Reports `keptAside`.
+   */ {
+      step: 'supersede'
+      ageMs: number
+      departure?: Departure
+      isLossless?: boolean
+      digests?: Record<string, string>
+      moment?: DroppedMoment
+    }
   | /** Source, if the move broke off: the volumes can be used again. */ { step: 'release' }
   | /** Target, if the move broke off: stops copying and deletes the incoming copies. */ { step: 'discard' }
 )

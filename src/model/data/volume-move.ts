@@ -1,5 +1,5 @@
 import type { FailoverVerdict } from './failover-verdicts.js'
-import type { KeptVolume } from './kept-volume.js'
+import type { DroppedMoment, KeptVolume } from './kept-volume.js'
 import type { NodeId } from '../ids.js'
 import type { Meta } from '../object.js'
 
@@ -67,6 +67,10 @@ export interface Takeover {
   momentMs: number
   /** Set if the copy was made after the source's containers had stopped with their host, so that it has all writes. */
   isLossless?: boolean
+  /** The hashes of the small volumes, as the target has taken them into use. */
+  digests?: { byVolume: Record<string, string> }
+  /** Set once the source is back. */
+  moment?: DroppedMoment
   isSetAside: boolean
   /** What the source has made of its volumes. */
   keptAside: KeptVolume[]

@@ -57,7 +57,7 @@ export type StandbyStep = { standbyId: string } & (
   | /** Standby: reports `copy`. Throws `notFound` if it has none. */ { step: 'describe' }
   | /**
    * Standby: the last good copy becomes volumes, and volumes of those names are set aside. It may be repeated with the
-   * same id, also after a crash. Throws `notFound` if there is no copy.
+   * same id, also after a crash. Reports `digests`. Throws `notFound` if there is no copy.
    */ { step: 'adopt'; moveId: string }
 )
 
@@ -84,6 +84,8 @@ export interface StandbyReport {
   pauseMaxMs?: number
   /** The volumes that were made of this record's copies, and that nobody has removed yet. */
   kept?: string[]
+  /** By volume: the hashes of the small ones that were adopted. */
+  digests?: Record<string, string>
   /** The last good copy. It has all writes that are older than `ageMs`, by the standby's own clock. */
   copy?: { volumes: string[]; ageMs: number }
 }

@@ -664,8 +664,9 @@ export const problemCodes = {
   'volume-kept-aside': {
     section: 'host',
     check: 'volume kept aside',
-    meaning: 'A volume is kept aside, because another node took over with a copy.',
-    remedy: 'Copy out what you need, then remove it with "skep volume rm".',
+    meaning: 'A host keeps the writes that a failover has dropped, in old copies of its volumes.',
+    remedy:
+      'Open them with the printed "skep restore", copy out what you need, and remove the old copies with "skep volume rm".',
   },
   'api-port-failed': {
     section: 'host',

@@ -9,7 +9,7 @@ import type {
 import type { BackupSettings } from '../data/backup-settings.js'
 import type { CsiAnswer, CsiRequest } from '../data/csi.js'
 import type { DataWriter, WrittenMount } from '../data/data-writer.js'
-import type { KeptVolume } from '../data/kept-volume.js'
+import type { DroppedMoment, KeptVolume } from '../data/kept-volume.js'
 import type { VolumeDriver } from '../data/volume-driver.js'
 import type { VolumeData, VolumeQuery, VolumeReport } from '../data/volume-location.js'
 import type { Departure, MoveImage, MoveStep, StepReport } from '../data/volume-move-steps.js'
@@ -107,7 +107,14 @@ export const moveStep = variants<MoveStep, 'step'>('step', {
   hold: ofMove,
   adopt: ofMove,
   setAside: { ...ofMove, departure },
-  supersede: { ...ofMove, ageMs: fraction, departure },
+  supersede: {
+    ...ofMove,
+    ageMs: fraction,
+    departure,
+    isLossless: maybe(flag),
+    digests: maybe(options),
+    moment: maybe(complete<DroppedMoment>({ id: text, stack: text })),
+  },
   release: ofMove,
   discard: ofMove,
 })
@@ -155,6 +162,7 @@ export const standbyReport = complete<StandbyReport>({
   isLabelled: maybe(flag),
   pauseMaxMs: maybe(fraction),
   kept: maybe(texts),
+  digests: maybe(options),
   copy: maybe(complete<NonNullable<StandbyReport['copy']>>({ volumes: texts, ageMs: fraction })),
 })
 

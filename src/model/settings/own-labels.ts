@@ -1,7 +1,14 @@
 import type { DeclaredLabel } from './setting.js'
 import { sharedNetworkLabel } from '../containers/shared-namespaces.js'
 import { volumesFromLabel } from '../data/default-volumes.js'
-import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../data/kept-volume.js'
+import {
+  changedLaterLabel,
+  keptAsideLabel,
+  keptUntilLabel,
+  momentLabel,
+  momentStackLabel,
+  supersededLabel,
+} from '../data/kept-volume.js'
 import { backedUpWithLabel, backupSeriesLabel } from '../data/volume-backup.js'
 import { chosenPortsLabel, dockerNodeIdLabel, holderLabel, ignoreKeysLabel } from '../hosts/migration.js'
 import { dockerIdLabel } from '../hosts/moved-containers.js'
@@ -109,7 +116,9 @@ export const ownLabels: readonly DeclaredLabel[] = [
   own(keptAsideLabel, 'volume', '0.2.0', "an [old copy](volumes.md#old-copies)'s original name"),
   own(keptUntilLabel, 'volume', '0.2.0', 'when an old copy is deleted'),
   own(supersededLabel, 'volume', '0.2.0', 'time of the standby copy that replaced an old copy'),
-  own(changedLaterLabel, 'volume', '0.2.0', 'whether an old copy has writes that were lost in a failover'),
+  own(changedLaterLabel, 'volume', '0.2.0', 'whether an old copy may have writes that a failover has dropped'),
+  own(momentLabel, 'volume', '0.6.0', 'the ID under which `skep restore` lists that old copy'),
+  own(momentStackLabel, 'volume', '0.6.0', 'the stack of that moment'),
   own(rebootLabel, 'node', '0.3.0', 'the state of its reboot'),
   own(dockerNodeIdLabel, 'node', '0.3.0', "its ID in Docker's swarm"),
 ]

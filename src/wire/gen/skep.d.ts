@@ -11594,6 +11594,12 @@ export namespace skep {
             /** Takeover isLossless. */
             isLossless?: (boolean|null);
 
+            /** Takeover digests. */
+            digests?: (skep.v1.VolumeDigests.$Properties|null);
+
+            /** Takeover moment. */
+            moment?: (skep.v1.DroppedMoment.$Properties|null);
+
             /**
              * Creates a new Takeover instance using the specified properties.
              * @param [properties] Properties to set
@@ -11641,12 +11647,154 @@ export namespace skep {
                 /** Takeover isLossless */
                 isLossless?: (boolean|null);
 
+                /** Takeover digests */
+                digests?: (skep.v1.VolumeDigests.$Properties|null);
+
+                /** Takeover moment */
+                moment?: (skep.v1.DroppedMoment.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Takeover. */
             type $Shape = skep.v1.Takeover.$Properties;
+        }
+
+        /**
+         * Properties of a VolumeDigests.
+         * @deprecated Use skep.v1.VolumeDigests.$Properties instead.
+         */
+        interface IVolumeDigests extends skep.v1.VolumeDigests.$Properties {
+        }
+
+        /** Represents a VolumeDigests. */
+        class VolumeDigests {
+
+            /**
+             * Constructs a new VolumeDigests.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeDigests.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeDigests byVolume. */
+            byVolume: { [k: string]: string };
+
+            /**
+             * Creates a new VolumeDigests instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeDigests instance
+             */
+            static create(properties: skep.v1.VolumeDigests.$Shape): skep.v1.VolumeDigests & skep.v1.VolumeDigests.$Shape;
+            static create(properties?: skep.v1.VolumeDigests.$Properties): skep.v1.VolumeDigests;
+
+            /**
+             * Encodes the specified VolumeDigests message. Does not implicitly {@link skep.v1.VolumeDigests.verify|verify} messages.
+             * @param message VolumeDigests message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeDigests.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeDigests message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeDigests & skep.v1.VolumeDigests.$Shape} VolumeDigests
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeDigests & skep.v1.VolumeDigests.$Shape;
+        }
+
+        namespace VolumeDigests {
+
+            /** Properties of a VolumeDigests. */
+            interface $Properties {
+
+                /** VolumeDigests byVolume */
+                byVolume?: ({ [k: string]: string }|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeDigests. */
+            type $Shape = skep.v1.VolumeDigests.$Properties;
+        }
+
+        /**
+         * Properties of a DroppedMoment.
+         * @deprecated Use skep.v1.DroppedMoment.$Properties instead.
+         */
+        interface IDroppedMoment extends skep.v1.DroppedMoment.$Properties {
+        }
+
+        /** Represents a DroppedMoment. */
+        class DroppedMoment {
+
+            /**
+             * Constructs a new DroppedMoment.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.DroppedMoment.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DroppedMoment id. */
+            id: string;
+
+            /** DroppedMoment stack. */
+            stack: string;
+
+            /**
+             * Creates a new DroppedMoment instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DroppedMoment instance
+             */
+            static create(properties: skep.v1.DroppedMoment.$Shape): skep.v1.DroppedMoment & skep.v1.DroppedMoment.$Shape;
+            static create(properties?: skep.v1.DroppedMoment.$Properties): skep.v1.DroppedMoment;
+
+            /**
+             * Encodes the specified DroppedMoment message. Does not implicitly {@link skep.v1.DroppedMoment.verify|verify} messages.
+             * @param message DroppedMoment message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.DroppedMoment.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DroppedMoment message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.DroppedMoment & skep.v1.DroppedMoment.$Shape} DroppedMoment
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DroppedMoment & skep.v1.DroppedMoment.$Shape;
+        }
+
+        namespace DroppedMoment {
+
+            /** Properties of a DroppedMoment. */
+            interface $Properties {
+
+                /** DroppedMoment id */
+                id?: (string|null);
+
+                /** DroppedMoment stack */
+                stack?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DroppedMoment. */
+            type $Shape = skep.v1.DroppedMoment.$Properties;
         }
 
         /**

@@ -42,7 +42,12 @@ describe('standby copies on btrfs in a swarm of three managers, with PostgreSQL 
     const name = await waitUntilSetAside(home, { except: kept })
     kept.push(name)
     const labels = JSON.parse(await home.docker('volume', 'inspect', '-f', '{{json .Labels}}', name)) as object
-    assert.deepEqual(Object.keys(labels).sort(), ['skep.changed-later', 'skep.kept-aside', 'skep.superseded-as-of'])
+    assert.deepEqual(Object.keys(labels).sort(), [
+      'skep.changed-later',
+      'skep.kept-aside',
+      'skep.moment',
+      'skep.superseded-as-of',
+    ])
     assert.match(
       await home.docker('run', '--rm', '-v', `${name}:/v`, '--entrypoint', 'ls', 'postgres', '-R', '/v'),
       /PG_VERSION/,
@@ -123,7 +128,7 @@ describe('standby copies on btrfs in a swarm of three managers, with PostgreSQL 
       await promoteBoth(copiedSinceMs)
       await home.startDaemon()
       const name = await assertKeptAside()
-      assert.ok((await manager.trySkep('doctor')).stdout.includes(`Volume ${name} is kept aside`))
+      assert.ok((await manager.trySkep('doctor')).stdout.includes(`kept aside in the volume ${name}`))
     })
 
     it('goes back through copies of the promoted volumes, and a host that was removed joins again', async () => {
@@ -157,7 +162,7 @@ describe('standby copies on btrfs in a swarm of three managers, with PostgreSQL 
       )
       assert.match(
         (await manager.trySkep('doctor')).stdout,
-        new RegExp(`Volume ${name} is kept aside.* It has changed after`),
+        new RegExp(`has dropped any writes after .* kept aside in the volume ${name}`),
       )
       assert.notEqual((await manager.trySkep('exec', 'db.1', 'cat', '/data/written')).code, 0)
     })

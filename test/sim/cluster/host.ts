@@ -547,7 +547,8 @@ export class SimHost {
     const stopContainers = (): Promise<boolean> => engine.stopWithHost(process).then(() => true)
     const clock = processClock(this.world.clock, process, () => this.skewMs)
     const hasCopies = this.volumes.volumes.size > 0
-    await this.handover.run({ session, id: `stop ${++this.shutdowns}`, hasCopies, stopContainers, clock, log })
+    this.handover.begin(`stop ${++this.shutdowns}`)
+    await this.handover.run({ session, hasCopies, stopContainers, clock, log })
     await this.endSwarmParts()
     await stopContainers()
     this.kill(true)

@@ -68,11 +68,15 @@ describe('skep status', () => {
       ...{ Check: '', Level: 'warning', Code, Message, Since: `2020-01-0${day}T00:00:00Z` },
     })
     const loss = `The failover of ${'shop_rows, '.repeat(5)}has lost up to 51 s of writes.`
-    const aside = [2, 3, 4, 5].map((day) => warning('volume-kept-aside', `aside ${day}`, day))
-    const Findings = [...aside, warning('backup-missing', 'no backup', 1), warning('volume-move', loss, 1)]
+    const freezes = [2, 3, 4, 5].map((day) => warning('standby-freezes', `freezes ${day}`, day))
+    const kept = [1, 2, 3, 4].map((day) => ({
+      ...warning('volume-kept-aside', `kept ${day}`, day),
+      Remedy: `open ${day}`,
+    }))
+    const Findings = [...freezes, ...kept, warning('backup-missing', 'no backup', 1), warning('volume-move', loss, 5)]
     assert.match(
       statusText(report([], { Findings }), view),
-      /lost up to 51 s of writes\.\nWARNING {2}aside 5\nWARNING {2}no backup\nWARNING {2}aside 4\n.*shows 2 more/,
+      /lost up to 51 s of writes\.\nWARNING {2}kept 4\n +-> open 4\n(WARNING {2}kept \d\n){3}WARNING {2}freezes 5\nWARNING {2}no backup\nWARNING {2}freezes 4\n.*shows 2 more/,
     )
   })
 

@@ -13,6 +13,11 @@ const keptFolder = '.captures'
 const idleMaxMs = 8 * 24 * 3600_000
 const idleOnFullDiskMaxMs = 10 * 60_000
 
+/** Whether standby copies are made of volumes in this directory. It needs no daemon. */
+export async function hasKeptSeries(volumesRoot: string): Promise<boolean> {
+  return (await readdir(join(volumesRoot, keptFolder)).catch(() => [])).length > 0
+}
+
 /** A series that one capture has to itself. */
 export interface SeriesLease {
   series: CaptureSeries

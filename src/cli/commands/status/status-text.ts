@@ -34,12 +34,13 @@ function describeScope({ Hostname: host, Role, Stacks, WhyStale }: StatusReport,
   return Stacks.length > 0 ? `All stacks, checked from ${host}.${stale}` : `There are no stacks yet.${stale}`
 }
 
-/** Warnings get one line each, so that they never push a problem off the screen. Those about moves, which tell of lost writes, are always shown in full. */
+/** Warnings get one line each, so that they never push a problem off the screen. Those that tell of lost writes are always shown in full. */
 function findingLines(findings: readonly StatusFinding[], { columns, logs }: View): string[] {
   const merged = mergeHosts(findings)
   const problems = merged.filter(({ Level }) => Level === 'problem')
   const all = merged.filter(({ Level }) => Level === 'warning')
-  const losses = all.filter(({ Code }) => Code === 'volume-move')
+  const losses = sortByNews(all.filter(({ Code }) => Code === 'volume-move' || Code === 'volume-kept-aside'))
+  const newestKept = losses.find(({ Code }) => Code === 'volume-kept-aside')
   const warnings = sortByNews(all.filter((one) => !losses.includes(one)))
   const lines = [
     ...problems
@@ -49,7 +50,10 @@ function findingLines(findings: readonly StatusFinding[], { columns, logs }: Vie
         ...(logs?.get(Failure?.TaskID ?? '') ?? []).map((line) => cut(`         | ${line}`, columns)),
         ...(Remedy === undefined ? [] : wrapAfter('         -> ', Remedy, columns)),
       ]),
-    ...losses.flatMap(({ Message }) => wrapAfter('WARNING  ', Message, columns)),
+    ...losses.flatMap((one) => [
+      ...wrapAfter('WARNING  ', one.Message, columns),
+      ...(one === newestKept && one.Remedy !== undefined ? wrapAfter('         -> ', one.Remedy, columns) : []),
+    ]),
     ...warnings.slice(0, shownMax.warning).map(({ Message }) => cut(`WARNING  ${escapeControls(Message)}`, columns)),
   ]
   const hidden = Math.max(0, problems.length - shownMax.problem) + Math.max(0, warnings.length - shownMax.warning)

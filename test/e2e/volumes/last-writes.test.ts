@@ -1,0 +1,168 @@
+import { strict as assert } from 'node:assert'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { must } from '#base/assert.js'
+import type { VolumeMoveJson } from '#model/data/volume-move-json.js'
+import type { VolumeStatusJson } from '#model/data/volume-status.js'
+import { powerCut } from '../../lab/faults.js'
+import type { Lab } from '../../lab/lab.js'
+import type { LabHost } from '../../lab/lab-host.js'
+import { converged, hostnames, nodes, printLogs, startSwarm } from '../../lab/swarm.js'
+import { followAdvice } from '../../support/advice.js'
+import { listFindings, waitForProblem, waitUntilResolved } from '../../support/data/data-problems.js'
+import { eventually } from '../../support/eventually.js'
+import { HostsWithSystemd } from '../../support/hosts/hosts-with-systemd.js'
+import { busyboxArchive } from '../../support/images/busybox-image.js'
+import { postgresImage } from '../../support/images/postgres-image.js'
+
+const patiently = { timeoutMs: 40_000, everyMs: 500 }
+const volumes = ['shop_rows', 'shop_uploads']
+
+/**
+ * A database and its uploads fail over one by one between the workers h2 and h3. Their standby copies are so rare that
+ * they never have the latest row. Each test goes on where the one before has ended.
+ */
+describe('the last writes of a host', function () {
+  this.timeout(400_000)
+  this.bail(true)
+  let systemd: HostsWithSystemd
+  let lab: Lab
+  let manager: LabHost
+  let home: LabHost
+  let snapshotId = ''
+  const otherWorker = (host: LabHost): LabHost => lab.host(5 - host.n)
+
+  const query = (sql: string, stack = 'shop'): Promise<string> =>
+    manager.skep('service', 'exec', `${stack}_db`, 'psql', '-h', '127.0.0.1', '-Atc', sql)
+  const listOrders = (stack?: string): Promise<string> =>
+    query("select string_agg(item, ' ' order by item) from orders", stack)
+  const listUploads = (stack = 'shop'): Promise<string> =>
+    manager.skep('service', 'exec', `${stack}_web`, 'ls', '/uploads')
+
+  async function waitUntilRunsOn({ name }: LabHost): Promise<void> {
+    const names = await hostnames(manager)
+    for (const service of ['shop_db', 'shop_web'])
+      await eventually(
+        `${service} runs on ${name}`,
+        async () => names.get((await converged(manager, service, 1, patiently.timeoutMs))[0]?.NodeID ?? '') === name,
+        patiently,
+      )
+  }
+
+  async function waitForCopies(): Promise<void> {
+    const areCopied = async (): Promise<boolean> => {
+      const statuses = await manager.getJson<VolumeStatusJson[]>('/skep/v1/volume-statuses')
+      return statuses.filter(({ Standby }) => Standby?.LastNode === otherWorker(home).name).length === volumes.length
+    }
+    await eventually('both volumes have a standby copy', areCopied, patiently)
+  }
+
+  async function listOldCopies(host: LabHost, label: string): Promise<string[]> {
+    return (await host.docker('volume', 'ls', '-q', '--filter', `label=${label}`)).split('\n').filter(Boolean)
+  }
+
+  /** The stack has gone on elsewhere with the order, and the returned host's old copies expire without a warning. */
+  async function assertHandedOver(orders: string): Promise<void> {
+    const former = home
+    home = otherWorker(former)
+    await waitUntilRunsOn(home)
+    assert.equal(await listOrders(), orders)
+    const moves = await manager.getJson<VolumeMoveJson[]>('/skep/v1/volume-moves')
+    assert.deepEqual(new Set(moves.map(({ Takeover }) => Takeover?.LostSeconds)), new Set([0]))
+    assert.deepEqual(await listFindings(manager, 'shop', 'volume-move'), [])
+    await former.startDaemon()
+    await eventually(
+      'the old copies expire',
+      async () => (await listOldCopies(former, 'skep.kept-until')).length === 2,
+      patiently,
+    )
+    assert.deepEqual(await listFindings(manager, 'shop', 'volume-kept-aside'), [])
+    await waitForCopies()
+  }
+
+  before(async () => {
+    systemd = new HostsWithSystemd()
+    lab = await startSwarm({ hosts: 3, managers: 1, heartbeat: '3s', daemon: systemd.daemon })
+    manager = lab.host(1)
+    home = lab.host(2)
+    const archive = join(lab.folder, 'postgres.tar')
+    writeFileSync(archive, await busyboxArchive([postgresImage('postgres')]))
+    await Promise.all(lab.hosts.map((host) => host.docker('load', '-q', '-i', archive)))
+    const labels = { 'skep.copies': '2', 'skep.promote': 'auto', 'skep.copy-every': '1h' }
+    const common = {
+      image: 'postgres',
+      labels: { 'skep.stop-on-disconnect': '10m' },
+      deploy: { placement: { constraints: ['node.role==worker'] }, restart_policy: { delay: '200ms' } },
+    }
+    const idle = { entrypoint: ['sleep', '1d'], stop_signal: 'SIGKILL', healthcheck: { disable: true }, user: 'root' }
+    const services = {
+      db: { ...common, stop_signal: 'SIGINT', volumes: ['rows:/data'] },
+      web: { ...common, ...idle, volumes: ['uploads:/uploads'] },
+    }
+    mkdirSync(join(lab.folder, 'shop'))
+    const file = join(lab.folder, 'shop/compose.yml')
+    writeFileSync(file, JSON.stringify({ services, volumes: { rows: { labels }, uploads: { labels } } }))
+    await manager.docker('node', 'update', '--availability', 'pause', 'h3')
+    await manager.skep('stack', 'deploy', '-y', '--resolve-image', 'never', '-c', file, 'shop')
+    await waitUntilRunsOn(home)
+    await query('create table orders (item text)')
+    await manager.skep('service', 'exec', 'shop_web', 'touch', '/uploads/photo')
+    await manager.docker('node', 'update', '--availability', 'active', 'h3')
+    await waitForCopies()
+  })
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await printLogs(lab)
+  })
+  after(async () => {
+    await lab?.close()
+    systemd?.[Symbol.dispose]()
+  })
+
+  it('are handed over when it is shut down', async () => {
+    await query("insert into orders values ('apples')")
+    await systemd.shutDown(lab, home)
+    await assertHandedOver('apples')
+  })
+
+  it('are handed over when it is shut down after its daemon was stopped', async () => {
+    await query("insert into orders values ('bread')")
+    await home.stop()
+    await systemd.shutDown(lab, home)
+    await assertHandedOver('apples bread')
+  })
+
+  it('are one warning after a power cut, whose command opens them beside production', async () => {
+    snapshotId = must(/\b[0-9a-f]{12}\b/.exec(await manager.skep('stack', 'snapshot', 'shop'))?.[0], 'it has an id')
+    await query("insert into orders values ('honey')")
+    await powerCut(lab, home)
+    const isDown = async () =>
+      (await nodes(manager)).some(({ hostname, status }) => hostname === home.name && status === 'Down')
+    await eventually('the host is down', isDown, patiently)
+    for (const volume of volumes) await manager.skep('volume', 'promote', '--force', '--detach', volume)
+    await waitUntilRunsOn(otherWorker(home))
+    assert.equal(await listOrders(), 'apples bread')
+    await waitForProblem(manager, 'shop', 'volume-move', /shop_rows, shop_uploads .* has lost up to/)
+    assert.equal((await listFindings(manager, 'shop', 'volume-move')).length, 1)
+
+    await home.startDaemon()
+    const warning = await waitForProblem(manager, 'shop', 'volume-kept-aside', /shop_rows.old-\w+, shop_uploads.old-/)
+    await waitUntilResolved(manager, 'shop', 'volume-move')
+    assert.equal((await listFindings(manager, 'shop', 'volume-kept-aside')).length, 1)
+    assert.match((await manager.trySkep('status', 'shop')).stdout, /WARNING +h2: A failover of shop has dropped/)
+    assert.equal((await manager.skep('restore', 'shop')).match(/with the writes that a failover dropped/g)?.length, 1)
+    await followAdvice(manager, warning, 'move-findings.ts: restore --at --as', { add: ['--yes'] })
+    assert.equal(await listOrders('shop-dropped'), 'apples bread honey')
+    assert.equal(await listUploads('shop-dropped'), 'photo')
+    assert.equal(await listOrders(), 'apples bread')
+
+    await followAdvice(manager, warning, 'move-findings.ts: volume rm')
+    await waitUntilResolved(manager, 'shop', 'volume-kept-aside')
+  })
+
+  it('do not keep the stack from going back to a snapshot from before the failover', async () => {
+    await query('delete from orders')
+    await manager.skep('restore', 'shop', '--at', snapshotId, '--yes')
+    await waitUntilRunsOn(home)
+    assert.equal(await listOrders(), 'apples bread')
+  })
+})
