@@ -1,5 +1,4 @@
 import { groupBy } from '#base/group.js'
-import { restoreCommand } from '#model/backups/stack-moment.js'
 import { changedLaterLabel, momentLabel, momentStackLabel, supersededLabel } from '#model/data/kept-volume.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 
@@ -24,7 +23,7 @@ export function supersededFindings(volumes: ReadonlyMap<string, Record<string, s
     const place = `${names.length === 1 ? 'volume' : 'volumes'} ${names.join(', ')}`
     const opening =
       stack && id
-        ? `Open them beside production with "${restoreCommand(stack, id)} --as ${stack}-dropped"`
+        ? `Open them beside production with "skep restore ${stack} --at ${id} --as ${stack}-dropped"`
         : `Mount ${names.length === 1 ? 'it' : 'them'} in a container`
     return [
       {

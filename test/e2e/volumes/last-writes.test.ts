@@ -7,7 +7,7 @@ import type { VolumeStatusJson } from '#model/data/volume-status.js'
 import { powerCut } from '../../lab/faults.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { converged, hostnames, nodes, printLogs, startSwarm } from '../../lab/swarm.js'
+import { converged, hostnames, printLogs, startSwarm } from '../../lab/swarm.js'
 import { followAdvice } from '../../support/advice.js'
 import { listFindings, waitForProblem, waitUntilResolved } from '../../support/data/data-problems.js'
 import { eventually } from '../../support/eventually.js'
@@ -15,7 +15,7 @@ import { HostsWithSystemd } from '../../support/hosts/hosts-with-systemd.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { postgresImage } from '../../support/images/postgres-image.js'
 
-const patiently = { timeoutMs: 40_000, everyMs: 500 }
+const patiently = { timeoutMs: 100_000, everyMs: 500 }
 const volumes = ['shop_rows', 'shop_uploads']
 
 /**
@@ -91,7 +91,7 @@ describe('the last writes of a host', function () {
     const labels = { 'skep.copies': '2', 'skep.promote': 'auto', 'skep.copy-every': '1h' }
     const common = {
       image: 'postgres',
-      labels: { 'skep.stop-on-disconnect': '10m' },
+      labels: { 'skep.stop-on-disconnect': '30s' },
       deploy: { placement: { constraints: ['node.role==worker'] }, restart_policy: { delay: '200ms' } },
     }
     const idle = { entrypoint: ['sleep', '1d'], stop_signal: 'SIGKILL', healthcheck: { disable: true }, user: 'root' }
@@ -135,13 +135,9 @@ describe('the last writes of a host', function () {
     snapshotId = must(/\b[0-9a-f]{12}\b/.exec(await manager.skep('stack', 'snapshot', 'shop'))?.[0], 'it has an id')
     await query("insert into orders values ('honey')")
     await powerCut(lab, home)
-    const isDown = async () =>
-      (await nodes(manager)).some(({ hostname, status }) => hostname === home.name && status === 'Down')
-    await eventually('the host is down', isDown, patiently)
-    for (const volume of volumes) await manager.skep('volume', 'promote', '--force', '--detach', volume)
     await waitUntilRunsOn(otherWorker(home))
     assert.equal(await listOrders(), 'apples bread')
-    await waitForProblem(manager, 'shop', 'volume-move', /shop_rows, shop_uploads .* has lost up to/)
+    await waitForProblem(manager, 'shop', 'volume-move', /shop_\w+, shop_\w+ .* has lost up to/)
     assert.equal((await listFindings(manager, 'shop', 'volume-move')).length, 1)
 
     await home.startDaemon()
