@@ -110,6 +110,15 @@ describe('idle connections to a task on another node', function () {
     await assertAllReset()
   })
 
+  it('are reset when it stops being the primary, except those to its own addresses', async () => {
+    await send('incremental', mesh.placesOf('web', 2, 10, { role: 'primary' }))
+    await assertAllWork()
+    await send('incremental', mesh.placesOf('web', 2, 10, { role: 'replica', serving: false }))
+    const direct = clients.splice(2, 2)
+    await assertAllReset()
+    for (const client of direct) await client.exchange('still here')
+  })
+
   it("are left to the slot's next task, which has the same address", async () => {
     await setSilent('n2')
     await send('incremental', [...removal(), ...mesh.placesOf('next', 2, 10)])
