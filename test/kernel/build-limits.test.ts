@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { execFileSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
@@ -97,13 +98,18 @@ describe('builds beside tasks on the real kernel', function () {
   })
 
   it('has the OOM killer pick a small build before a large task, and gives the build a low weight', async () => {
-    const task = await startTask(`trap '${touch(120)}; exit $?' USR1; sleep 600 & wait`)
-    const building = build(hold(40))
-    await eventually('the memory is taken', () => heldBy('skep-builds') >= 39)
+    // The OOM killer stops waiting for a victim before it has freed its last batch of up to 39 MiB (exit_mmap in mm/mmap.c,
+    // and MAX_GATHER_BATCH_COUNT). So the build has more than a batch, and the task needs less than that of it.
+    const task = await startTask(`trap '${touch(98)}; exit $?' USR1; sleep 600 & wait`)
+    const building = build(hold(60))
+    await eventually('the memory is taken', () => heldBy('skep-builds') >= 59)
     const weights = ['cpu.weight', 'cpu.shares'].map((file) => readGroupFile(folderOf('cpu', 'skep-builds'), file))
     assert.match(weights.join(''), /^(10|102)\n$/)
     const ended = host.engine.wait(task, 'next-exit', () => undefined, signal)
-    await host.engine.kill(task, 'SIGUSR1')
+    // This blocks the engine, whose own check of the limit would sometimes end the build before the kernel does.
+    const growAndWait = 'kill -USR1 "$0"; while kill -0 "$0"; do sleep 0.05; done'
+    const pid = String(must(host.engine.find(task).record.state.process, 'the task runs').pid)
+    execFileSync('sh', ['-c', growAndWait, pid], { stdio: 'ignore', timeout: 50_000 })
     assert.match((await building).reason ?? '', /^it has run out of memory/)
     await ended
     assert.equal(host.engine.find(task).record.state.exitCode, 0)
