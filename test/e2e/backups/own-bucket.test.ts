@@ -11,12 +11,14 @@ import { backupToolOrSkip, backupToolsFolder } from '../../support/data/backup-t
 import { readRefusal } from '../../support/data/data-problems.js'
 import { Minio, policyOf } from '../../support/data/minio.js'
 
-/** The code block of a page that has this text, with other values in place of the example's. */
-function readBlock(page: string, text: string, values: Record<string, string> = {}): string {
-  const blocks = readFileSync(join(import.meta.dirname, '../../../docs/operate', page), 'utf8').split(/^```.*\n/m)
+/** The code block of the reference that has this text, with other values in place of the example's. */
+function readBlock(text: string, values: Record<string, string> = {}): string {
+  const blocks = readFileSync(join(import.meta.dirname, '../../../docs/reference/backups.md'), 'utf8').split(
+    /^```.*\n/m,
+  )
   const block = must(
     blocks.find((one, at) => at % 2 === 1 && one.includes(text)),
-    `${page} shows ${text}`,
+    `the page shows ${text}`,
   )
   return Object.entries(values).reduce((all, [example, value]) => all.replaceAll(example, value), block)
 }
@@ -45,7 +47,7 @@ describe('backups in a bucket with object lock, as the manual shows them', funct
     return ['backup', 'setup', `s3:${minio.url}/my-backups`, ...files]
   }
   const withRestic = (commands: string): Promise<string> =>
-    runShell(`${readBlock('restic.md', 'restic snapshots').replace(/^restic[^]*/m, '')}${commands}`)
+    runShell(`${readBlock('restic snapshots').replace(/^restic[^]*/m, '')}${commands}`)
   const measureMb = async (): Promise<number> =>
     Math.round((JSON.parse(await minio.mc('du', '--json', 'test/my-backups')) as { size: number }).size / 1e6)
   const listIds = async (stack: string): Promise<string[]> =>
@@ -59,7 +61,7 @@ describe('backups in a bucket with object lock, as the manual shows them', funct
     minio = await Minio.start(pathOf('minio'), lab.host(2))
     await minio.mc('mb', '--with-lock', 'test/my-backups')
     await minio.mc('retention', 'set', '--default', 'compliance', '30d', 'test/my-backups')
-    await minio.addKey('skep-key', JSON.parse(readBlock('s3.md', '"Statement"')) as object)
+    await minio.addKey('skep-key', JSON.parse(readBlock('"Statement"')) as object)
     const rights = { 'my-backups/*': ['GetObject', 'PutObject'], 'my-backups/locks/*': ['DeleteObject'] }
     await minio.addKey('locks-key', policyOf({ 'my-backups': ['ListBucket', 'GetBucketLocation'], ...rights }))
     await initSwarm(host)
@@ -142,9 +144,9 @@ describe('backups in a bucket with object lock, as the manual shows them', funct
   })
 
   it('are read with restic alone', async () => {
-    const listing = await runShell(readBlock('restic.md', 'restic snapshots'))
+    const listing = await runShell(readBlock('restic snapshots'))
     const [, id = ''] = /^data=(\w+) time=\S+ volume=shop_data$/.exec(listing) ?? assert.fail(listing)
-    await withRestic(readBlock('restic.md', 'restic restore', { '4e5d5487': id }))
+    await withRestic(readBlock('restic restore', { '4e5d5487': id }))
     assert.equal(readFileSync(pathOf('restored/shop_data/row'), 'utf8'), 'paid\n')
   })
 
@@ -157,7 +159,7 @@ describe('backups in a bucket with object lock, as the manual shows them', funct
     assert.equal(await minio.mc('ls', '--recursive', 'test/my-backups'), '')
     await minio.mc('mb', 'test/my-new-backups')
     const values = { 'https://s3.example.com': minio.url, NEW_KEY_ID: 'root-key', NEW_SECRET: 'root-key-secret' }
-    await runShell(readBlock('s3.md', 'rclone copy', { ...values, '2026-03-01T12:00:00Z': time }))
+    await runShell(readBlock('rclone copy', { ...values, '2026-03-01T12:00:00Z': time }))
     const file = readFileSync(pathOf('recovery.txt'), 'utf8')
     writeFileSync(pathOf('new.txt'), file.replace('/my-backups', '/my-new-backups').replaceAll('skep-key', 'root-key'))
     const { code, stdout, stderr } = await runSlowly(['swarm', 'init', '--from', pathOf('new.txt')], lab.host(2))
