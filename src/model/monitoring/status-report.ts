@@ -81,9 +81,9 @@ export const describeCommit = (version: RunningVersion): string =>
 export const nameData = ({ Kind, Data, Service }: DataProtection): string =>
   Kind === 'anonymous' || Kind === 'imageVolume' ? `${Data} in ${Service}` : Data
 
-/** `copied 40 s ago: standby copy on host2`, or `no copy elsewhere`. */
+/** `copy is 40 s old: standby copy on host2`, or `no copy elsewhere`. */
 export function describeNewestCopy({ LossSeconds, OtherMemberHosts: others, Details }: DataProtection): string {
-  if (LossSeconds !== undefined) return `copied ${durationAtMost(LossSeconds)} ago: ${Details[0] ?? ''}`
+  if (LossSeconds !== undefined) return `copy is ${durationAtMost(LossSeconds)} old: ${Details[0] ?? ''}`
   if (others === undefined) return 'no copy elsewhere'
   return `no copy, but members on ${others} more ${others === 1 ? 'host' : 'hosts'}`
 }

@@ -150,7 +150,7 @@ describe('skep status', function () {
     )
     assert.match(
       (await manager.trySkep('status')).stdout,
-      /data +blog_rows on h\d +copied \d+ s ago: standby copy on h\d/,
+      /data +blog_rows on h\d +copy is \d+ s old: standby copy on h\d/,
     )
   })
 

@@ -54,7 +54,7 @@ describe('skep status', () => {
       '        revision 6 (back to 4) since 2020-01-04, in db',
       '  site  https://shop.test   answers',
       '  site  https://old.test    shows its maintenance page',
-      '  data  shop_rows on h1     copied 40 s ago: standby copy on h2',
+      '  data  shop_rows on h1     copy is 40 s old: standby copy on h2',
       '  data  /cache in db on h1  no copy elsewhere',
       '',
       '1 site is in maintenance. 1 site answers. 1 piece of data has no copy elsewhere.',

@@ -127,7 +127,7 @@ describe('the status of stacks', () => {
     )
     assert.deepEqual(rows.map(describeNewestCopy), [
       'no copy elsewhere',
-      'copied 40 s ago: backup in /there',
+      'copy is 40 s old: backup in /there',
       'no copy elsewhere',
     ])
   })
