@@ -47,7 +47,7 @@ describe('a node whose volumes another node has taken over', () => {
     await assertKept()
     assert.match(
       supersededFindings(node.volumes.listLabels())[0]?.Message ?? '',
-      /^A failover has dropped any writes after .* in the volume \w+.old-move1/,
+      /^A failover or restore has dropped any writes after .* in the volume \w+.old-move1/,
     )
   })
 

@@ -32,7 +32,7 @@ export function supersededFindings(volumes: ReadonlyMap<string, Record<string, s
         Subject: { Kind: 'volume', ID: first, Name: first },
         ...(stack && { Key: stack }),
         Level: 'warning',
-        Message: `A failover${stack ? ` of ${stack}` : ''} has dropped any writes after ${asOf}. They are kept aside in the ${place}.`,
+        Message: `A failover ${stack ? `of ${stack}` : 'or restore'} has dropped any writes after ${asOf}. They are kept aside in the ${place}.`,
         Remedy: `${opening}, and copy out what you need. Then ${removal} deletes them, and ends this warning.`,
       },
     ]
