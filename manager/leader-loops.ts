@@ -35,6 +35,7 @@ import { restoreLoop } from './volume-copies/restore/restore-loop.js'
 import { standbyLoop } from './volume-copies/standby/standby-loop.js'
 import type { Dispatcher } from './dispatcher/dispatcher.js'
 import { primaryLoop } from './dispatcher/primary-loop.js'
+import { recentForecastFaults } from './forecast/faults.js'
 import { eventReaperLoop } from './history/retention.js'
 import { acmeLoop } from './http/acme/acme-loop.js'
 import type { AcmeNetwork } from './http/acme/acme-network.js'
@@ -133,6 +134,7 @@ export function leaderLoops({
   const problems = problemLoop({
     ...asking,
     findingsDigestOf: (id) => dispatcher.findingsDigestOf(id),
+    forecastFaults: recentForecastFaults(deps.clock),
     listLoops: () => loops,
     requests: usage.requests,
   })

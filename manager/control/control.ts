@@ -9,6 +9,7 @@ import type { ControlDeps } from './deps.js'
 import { ConfigControl, SecretControl } from './files.js'
 import { changeGrants, listGrants } from './grants.js'
 import { withHiddenNames } from './hidden-names.js'
+import { listLoneImages } from './lone-images.js'
 import { NetworkControl } from './networks.js'
 import { NodeControl } from './nodes.js'
 import { recordRestoredVolumes } from './restored-volumes.js'
@@ -197,6 +198,7 @@ export function createControl(deps: ControlDeps): Control {
     promoteVolume: (request) => promoteVolume(deps, request),
     rebalance: () => deps.store.update((tx) => requestRebalance(tx, deps.clock.nowMs())),
     planRebalance: () => planRebalance(deps),
+    listLoneImages: async () => listLoneImages(store.view(), deps.images),
     resumeSchedules: () =>
       store.update((tx) => {
         if (holdsSchedules(tx)) for (const { id } of tx.list('stackGrants')) restartLifetime(tx, id, clock.nowMs())

@@ -23,27 +23,22 @@ import { waitForRestore } from '../stack-copies/rules/restore-gates.js'
 import { firstFenceOf } from '../data/rules/fences.js'
 import { withCheckedImage } from './checked-image.js'
 import type { Filter } from './filters/filter.js'
-import { namespacesFilter } from './filters/namespaces.js'
 import { volumeHomeFilter } from './filters/volume-home.js'
-import { volumesFilter } from './filters/volumes.js'
-import { placeMember } from './members-apart.js'
 import { NodeSet } from './node-set.js'
 import { OneOffWaits } from './one-off-waits.js'
-import { PathChecks, placeOnDrainedNode } from './path-checks.js'
-import { defaultFilters } from './pipeline.js'
-import { confirm, place, type Decision, type PlaceAmong } from './place.js'
-import { ProjectPlacer } from './project-placer.js'
+import { PathChecks } from './path-checks.js'
+import { listFilters, placeFree } from './place-free.js'
+import { confirm, type Decision } from './place.js'
 import { ReturningNodes } from './returning-nodes.js'
 import { Succession } from './succession.js'
 import { inTurns } from './turns.js'
 import { VolumeSet } from './volume-set.js'
-import { nodesToWakeOn, type ImageHolders } from './waking-tasks.js'
+import type { ImageHolders } from './waking-tasks.js'
 import { dependenciesToWake, isAboutToWake, waitForWake } from '../activities/rules/sleeping-dependencies.js'
 import { movesConcerning, waitForMove } from '../data/rules/moving-volumes.js'
 import { waitForRecovery } from '../stack-copies/rules/recovery.js'
 import { waitForRival } from '../data/rules/rival-writers.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
-import { MemberHosts } from '../orchestrator/rules/member-hosts.js'
 import { fitsSameTasks } from '../orchestrator/rules/placement.js'
 import { batch } from '../store/batch.js'
 import type { Loop } from '../store/loop-scope.js'
@@ -101,11 +96,7 @@ export class Scheduler implements LoopHandler {
     this.nodes = new NodeSet()
     this.oneOffs = new OneOffWaits()
     this.volumes = this.newVolumes()
-    this.filters = [
-      ...defaultFilters,
-      volumesFilter(this.volumes),
-      namespacesFilter(() => this.deps.store.view(), this.nodes),
-    ]
+    this.filters = listFilters(() => this.deps.store.view(), this.nodes, this.volumes)
     this.queue.clear()
     this.stuck.clear()
     this.decided.clear()
@@ -212,52 +203,22 @@ export class Scheduler implements LoopHandler {
   }
 
   private placeFree(tasks: readonly Task[], filters: readonly Filter[]): Decision[] {
-    const { nodes, volumes } = this
-    const { store, clock, rng } = this.deps
-    const homes = new VolumeHomes(store.view())
-    const projects = new ProjectPlacer(
+    const { store, clock, rng, holdersOf } = this.deps
+    return placeFree(
       {
-        homes,
-        nodes,
+        tx: store.view(),
+        nodes: this.nodes,
+        volumes: this.volumes,
         filters,
         lastingFilters: this.filters,
-        volumes,
         nowMs: clock.nowMs(),
         monotonicMs: clock.monotonicMs(),
+        rng,
+        holdersOf,
+        retryWithin: (delayMs) => this.loop.wakeWithin('awaited node', delayMs, () => this.retry()),
       },
-      (delayMs) => this.loop.wakeWithin('awaited node', delayMs, () => this.retry()),
-    )
-    return place(
       tasks,
-      nodes.all(),
-      filters,
-      clock.monotonicMs(),
-      rng,
-      nodes.loads,
-      volumes,
-      homes,
-      this.chooser(projects),
-    ).map(
-      (decision) =>
-        (decision.nodeId === undefined && placeOnDrainedNode(homes.view, decision.task, { nodes, filters, volumes })) ||
-        decision,
     )
-  }
-
-  /** Keeps the members of clusters apart and projects together, and wakes other services on a node that has their image. */
-  private chooser(projects: ProjectPlacer): (task: Task, placeAmong: PlaceAmong) => Decision | undefined {
-    const { store, holdersOf } = this.deps
-    const tx = store.view()
-    const swarm = { tx, hosts: new MemberHosts(tx), nodes: this.nodes }
-    return (task, placeAmong) => {
-      const ofMember = placeMember(swarm, task, placeAmong)
-      if (ofMember) return ofMember
-      const holders = (holdersOf ? nodesToWakeOn(tx, task, holdersOf) : []).flatMap((id) => this.nodes.get(id) ?? [])
-      const ofProject = projects.place(task, holders)
-      if (ofProject) return ofProject
-      const decision = holders.length > 0 ? placeAmong(holders) : undefined
-      return decision?.nodeId === undefined ? undefined : decision
-    }
   }
 
   private takeQueued(): Task[] {

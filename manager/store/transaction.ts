@@ -1,3 +1,4 @@
+import { assert } from '#base/assert.js'
 import { conflict, notFound, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import { eventOf, idOf, type StoreAction } from './change.js'
@@ -131,4 +132,10 @@ export class Transaction extends View implements WriteTx {
   private checkOpen(): void {
     if (!this.open) throw new StatusError('internal', 'a transaction was written to after it ended')
   }
+}
+
+/** A transaction that is never committed, to try changes out. `base` may be such a transaction, after its last write. */
+export function scratchOf(base: ReadTx, nowMs: number): WriteTx {
+  assert(base instanceof View, 'every view of the store is a View')
+  return new Transaction(View.stateOf(base), base.index, nowMs, base.index + 1)
 }

@@ -15,6 +15,10 @@ export class View implements ReadTx {
     readonly index: number,
   ) {}
 
+  static stateOf(view: View): State {
+    return view.state
+  }
+
   get<K extends TableName>(table: K, id: string): Tables[K] | undefined {
     return this.state[table].rows.get(id)
   }

@@ -10,6 +10,7 @@ import type { ManualBackup } from './data/backup-record.js'
 import type { RestoredVolumes } from './data/volume-backup.js'
 import type { MoveRequest, PlannedMove, PlannedPromotion, PromotionRequest, VolumeMove } from './data/volume-move.js'
 import type { GrantChange, StackGrants } from './access/grant.js'
+import type { LoneImage } from './images/pinned-image.js'
 import type { LogPosition } from './monitoring/log-positions.js'
 import type { Network, NetworkSpec } from './network.js'
 import type { Node, NodeSpec } from './node.js'
@@ -222,6 +223,8 @@ export interface Control extends RestoreControl, ForkControl, MomentControl {
   rebalance(): Promise<void>
   /** The moves that `rebalance` would make. Changes nothing. */
   planRebalance(): Promise<RebalancePlan>
+  /** Of the builds that services pin. Empty until all nodes have reported their images to this leader. */
+  listLoneImages(): Promise<LoneImage[]>
   /** Ends the hold on the schedules of a swarm that was restored from a backup, if there is one. */
   resumeSchedules(): Promise<void>
   /** Leads the tasks that use these volumes to the node. Throws `conflict` if one of them runs, or cannot go there. */

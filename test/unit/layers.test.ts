@@ -142,6 +142,8 @@ const layers: Record<string, readonly string[]> = {
   'manager/data': [...onOrchestrator, 'manager/volume-copies'],
   'manager/volume-copies': [...onOrchestrator, 'manager/data'],
   'manager/volume-copies/restore': [...onOrchestrator, 'manager/data', 'manager/volume-copies', 'manager/control'],
+  // It runs the rules of the scheduler and of failovers on a scratch copy of the store.
+  'manager/forecast': [...onOrchestrator, 'manager/data', 'manager/specs'],
   'manager/stacks': [...onOrchestrator, 'manager/specs'],
   'manager/sources': [...onStore, 'src/pki', 'src/sys', 'manager/specs'],
   'manager/control': [

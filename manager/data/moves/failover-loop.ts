@@ -27,7 +27,7 @@ export interface FailoverDeps extends LoopDeps, LeaseDeps, Pick<StepDeps, 'askNo
 /** How often the records are looked at while a primary is lost. */
 const checkPeriodMs = 1_000
 /** If all nodes were away together, the primary may be this far behind the standby node. */
-const outageMinMs = 10_000
+export const outageMinMs = 10_000
 /** A disk gets this long to be freed or mounted again. */
 const diskGraceMs = 30_000
 

@@ -86,10 +86,12 @@ export interface Evidence {
   requests: RouteJudge
   /** The services to look at. All others are known to be well. */
   services: readonly Service[]
+  /** The warnings of the forecast, which takes too long for each round. */
+  ofForecast: readonly Fault[]
 }
 
 /** Everything that is wrong in the swarm at this moment. Nothing else decides that. */
-export function* judgeSwarm({ tx, nowMs, answers, requests, services }: Evidence): Steps<JudgedFault[]> {
+export function* judgeSwarm({ tx, nowMs, answers, requests, services, ofForecast }: Evidence): Steps<JudgedFault[]> {
   const nodes = tx.list('node')
   const found = [faultsBetweenHosts(nodes, answers, dataPathFactsOf(tx), managerReleaseMin(tx))]
   yield
@@ -102,7 +104,7 @@ export function* judgeSwarm({ tx, nowMs, answers, requests, services }: Evidence
     yield
     found.push(check(tx, nowMs))
   }
-  found.push(requestFaults(tx, requests), yield* missingBackupFaults(tx, nowMs))
+  found.push(requestFaults(tx, requests), yield* missingBackupFaults(tx, nowMs), [...ofForecast])
   // The result of a drill tells what is wrong with its copy.
   const faults = withIds(found.flat().filter(({ subject }) => !sealOfSubject(tx, subject)?.isDrill))
   for (const fault of faults) if (isAwayForLong(tx, fault, nowMs)) fault.level = 'problem'

@@ -4,11 +4,11 @@ import { asSentence } from '#base/sentence.js'
 import { swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { batch } from '../../store/batch.js'
 import type { Loop } from '../../store/loop-scope.js'
-import { runSteps } from '../../store/steps.js'
+import { runSteps, type Steps } from '../../store/steps.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange, type Stuck } from '../../store/store-loop.js'
 import type { ReadTx } from '../../store/store.js'
 import type { JudgedFault } from './causes.js'
-import { judgeSwarm, withIds } from './judge.js'
+import { judgeSwarm, withIds, type Evidence } from './judge.js'
 import { reviewUnsaved } from './unsaved-review.js'
 import { reviewLosses } from './loss-review.js'
 import { NodeSurvey, type NodeSurveyDeps } from './node-answers.js'
@@ -27,6 +27,8 @@ const pauseMaxMs = 10_000
 
 export interface ProblemLoopDeps extends LoopDeps, NodeSurveyDeps {
   requests: RouteJudge
+  /** The stacks that ask for failover, and would not survive. */
+  forecastFaults?(tx: ReadTx): Steps<Fault[]>
   /** The loops of this term. */
   listLoops(): readonly { name: string; whyStuck?(): Stuck | undefined; listFaults?(): Fault[] }[]
 }
@@ -89,6 +91,11 @@ class ProblemKeeper implements LoopHandler {
     this.loop.wakeWithin('round', Math.max(delayMs, this.pauseMs), () => (this.isDue = true))
   }
 
+  private *judge(evidence: Omit<Evidence, 'ofForecast'>): Steps<JudgedFault[]> {
+    const ofForecast = this.deps.forecastFaults ? yield* this.deps.forecastFaults(evidence.tx) : []
+    return yield* judgeSwarm({ ...evidence, ofForecast })
+  }
+
   private async updateProblems(): Promise<void> {
     const { store, clock, requests } = this.deps
     const [tx, nowMs, startMs] = [store.view(), Math.floor(clock.nowMs()), clock.monotonicMs()]
@@ -101,7 +108,7 @@ class ProblemKeeper implements LoopHandler {
     const ofLoops = this.deps
       .listLoops()
       .flatMap((one) => [...loopFaults(one.name, one.whyStuck?.()), ...(one.listFaults?.() ?? [])])
-    const judged = await runSteps(judgeSwarm({ tx, nowMs, answers, requests, services }), clock, () =>
+    const judged = await runSteps(this.judge({ tx, nowMs, answers, requests, services }), clock, () =>
       store.nextTurn(),
     ).catch((thrown: unknown) => {
       // A judge that fails must not look like a healthy swarm.

@@ -33,7 +33,8 @@ export function findMentions(specs: readonly ServiceSpec[]): Map<string, Mention
   return found
 }
 
-function* listHostsIn({ task: { container } }: ServiceSpec): Iterable<[host: string, mention: Mention]> {
+/** The names that the service's variables and command have as hosts. */
+export function* listHostsIn({ task: { container } }: ServiceSpec): Iterable<[host: string, mention: Mention]> {
   const { env = [], command = [], args = [] } = container ?? {}
   for (const text of [...env, ...command, ...args])
     for (const [, inUrl, withPort] of text.slice(0, searchedLengthMax).matchAll(addressPattern))

@@ -16,6 +16,8 @@ import type { NodeProxy } from '#agent/http/node-proxy.js'
 import { wantsInit } from '#engine/containers/life/container-spec.js'
 import { refreshPrograms } from '#engine/containers/life/installed-programs.js'
 import { findSwarmBackupStatus } from '#manager/stack-copies/rules/backup-summary.js'
+import { forecastFaults, listAskingSubjects } from '#manager/forecast/faults.js'
+import type { Forecast } from '#manager/forecast/forecast.js'
 import { holdMsOf } from '#manager/monitoring/alerts/lifecycle.js'
 import { judgeSwarm } from '#manager/monitoring/problems/judge.js'
 import { listProblems } from '#manager/monitoring/problems/list.js'
@@ -41,6 +43,7 @@ import type { DaemonConfig } from '../config.js'
 import type { HostTools } from '../host-check.js'
 import type { HostParts } from '../host-parts.js'
 import { selectsService, type Sites } from '../sites/sites.js'
+import { readForecast } from '../status/forecast.js'
 import type { LastSwarmBackup } from '../swarm-backups/last-backup.js'
 import { swarmBackupFindings } from '../swarm-backups/reports.js'
 import type { SwarmBackupSchedule } from '../swarm-backups/schedule.js'
@@ -141,13 +144,14 @@ export class Doctor {
     return listProblems(store.view(), hasLeader)
   }
 
-  /** The faults of the hosts and services, with the sites that do not answer. `asked` has the sites, if the caller needs them too. */
+  /** The faults of the hosts and services, with the sites that do not answer. `asked` has the sites, and `foreseen` the forecast, if the caller needs them too. */
   async examineAll(
     signal: AbortSignal,
     selection: Selection,
     asked: Promise<Site[]> = this.deps.sites.check(signal, selection),
+    foreseen?: Promise<Forecast>,
   ): Promise<DoctorReport> {
-    const [report, sites] = await Promise.all([this.examineSwarm(signal, selection), asked])
+    const [report, sites] = await Promise.all([this.examineSwarm(signal, selection, foreseen), asked])
     return withSiteFindings(withoutClosedPorts(report), sites)
   }
 
@@ -155,7 +159,11 @@ export class Doctor {
    * On a manager, the set of problems as the leader's next round will find it. The stored one is some seconds behind,
    * which would mislead a user who has just fixed something.
    */
-  private async examineSwarm(signal: AbortSignal, selection: Selection): Promise<DoctorReport> {
+  private async examineSwarm(
+    signal: AbortSignal,
+    selection: Selection,
+    foreseen?: Promise<Forecast>,
+  ): Promise<DoctorReport> {
     const { swarm, clock } = this.deps
     const manager = swarm.membership?.manager
     const own = await this.examine(manager ? 'services' : undefined)
@@ -180,8 +188,11 @@ export class Doctor {
     const tx = store.view()
     answers = reviewLosses(tx, reviewUnsaved(tx, answers), clock.nowMs()).answers
     const services = tx.list('service').toSorted((a, b) => (a.spec.name < b.spec.name ? -1 : 1))
-    const faults = await runSteps(judgeSwarm({ tx, nowMs: clock.nowMs(), answers, requests, services }), clock, () =>
-      store.nextTurn(),
+    const ofForecast = forecastFaults(tx, await (foreseen ?? readForecast(this.deps, tx, listAskingSubjects(tx))))
+    const faults = await runSteps(
+      judgeSwarm({ tx, nowMs: clock.nowMs(), answers, requests, services, ofForecast }),
+      clock,
+      () => store.nextTurn(),
     )
     const seesService = (id: string): boolean => selectsService(selection, tx.get('service', id))
     const visiting = { lookUp: resolveHostName, usualPorts, clock, ids: this.deps.ids }

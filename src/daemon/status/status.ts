@@ -5,6 +5,9 @@ import { rfc3339, withTimeout, type Clock } from '#base/clock.js'
 import { notFound, unavailable } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import type { Container } from '#engine/containers/container.js'
+import { listAskingSubjects } from '#manager/forecast/faults.js'
+import type { Forecast } from '#manager/forecast/forecast.js'
+import { subjectKeyOf } from '#manager/forecast/needs.js'
 import { summarizeBackups } from '#manager/stack-copies/rules/backup-summary.js'
 import { summarizeUndo } from '#manager/stack-copies/rules/undo-summary.js'
 import { backupOwnerOf } from '#manager/stack-copies/rules/policy.js'
@@ -13,6 +16,7 @@ import { stackOf } from '#manager/stacks/rules/members.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { httpRoutesOf, namesOf, routeAddress } from '#model/http/http-route.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
+import { mergeLosses } from '#model/monitoring/host-loss.js'
 import type { Site } from '#model/monitoring/site.js'
 import type { StackStatus, StatusReport } from '#model/monitoring/status-report.js'
 import { portName } from '#model/networks/port-access.js'
@@ -26,12 +30,13 @@ import type { Doctor } from '../doctor/doctor.js'
 import { withSiteFindings } from '../doctor/site-findings.js'
 import type { HostParts } from '../host-parts.js'
 import { selectProjects, selectsService, type Sites } from '../sites/sites.js'
+import { readForecast } from './forecast.js'
 import { listOtherData, listProjectData, withoutRepeats, type ProjectDataDeps } from './stack-data.js'
 import { selectFindings, type StackParts } from './stack-findings.js'
 
 export interface StatusDeps {
   parts: Pick<HostParts, 'engine' | 'networkTables'>
-  swarm: Pick<SwarmNode, 'membership' | 'isInSwarm'>
+  swarm: Pick<SwarmNode, 'membership' | 'isInSwarm' | 'control'>
   doctor: Pick<Doctor, 'examineAll'>
   sites: Pick<Sites, 'check'>
   copies: Pick<CopiesBackend, 'listProtection'>
@@ -65,11 +70,12 @@ export async function readStatus(
       ? unavailable(`${hostname()} is not a running manager, so it knows no stacks: run the command on a manager`)
       : notFound(`stack ${wanted.stack} not found: "skep status" lists all`)
   const asked = deps.sites.check(signal, selection)
+  const foreseen = foresee(deps, view, subjects, asksDoctor)
   const [report, Stacks] = await Promise.all([
     asksDoctor
-      ? deps.doctor.examineAll(signal, selection, asked)
+      ? deps.doctor.examineAll(signal, selection, asked, foreseen)
       : asked.then((sites) => withSiteFindings({ Hosts: [], Between: [] }, sites)),
-    describeSubjects(deps, view, subjects, asked),
+    describeSubjects(deps, view, subjects, asked, foreseen),
   ])
   const parts = wanted.stack === undefined ? undefined : listParts(view, wanted.stack, subjects, Stacks, deps)
   return {
@@ -79,6 +85,18 @@ export async function readStatus(
     Findings: selectFindings(report, parts),
     ...(manager && !manager.hasLeader && { WhyStale: 'the swarm has no leader' }),
   }
+}
+
+/** Doctor's warnings come from the same forecast. */
+async function foresee(
+  deps: StatusDeps,
+  view: ReadTx | undefined,
+  subjects: readonly Subject[],
+  asksDoctor: boolean,
+): Promise<Forecast> {
+  if (!view) return new Map()
+  const shown = subjects.flatMap(({ services: [first] }) => (first ? subjectKeyOf(first) : []))
+  return readForecast(deps, view, [...shown, ...(asksDoctor ? listAskingSubjects(view) : [])])
 }
 
 /** A name that no stack or project has may be that of a service outside of stacks. */
@@ -121,8 +139,13 @@ async function describeSubjects(
   view: ReadTx | undefined,
   subjects: readonly Subject[],
   asked: Promise<Site[]>,
+  foreseen: Promise<Forecast>,
 ): Promise<StackStatus[]> {
-  const [allSites, protection] = await Promise.all([asked, view ? deps.copies.listProtection() : []])
+  const [allSites, forecast, protection] = await Promise.all([
+    asked,
+    foreseen,
+    view ? deps.copies.listProtection() : [],
+  ])
   const sites = groupBy(allSites, ({ ServiceID, Service }) => ServiceID ?? `/${Service}`)
   const data = groupBy(protection, ({ Service }) => Service)
   const ofProjects = projectDataDeps(deps)
@@ -145,6 +168,7 @@ async function describeSubjects(
     const owner = services[0] && backupOwnerOf(services[0].spec)
     const Backup = owner && summarizeBackups(view, owner, services, deps.clock.nowMs())
     const Undo = Kind === 'stack' && summarizeUndo(view, Name, deps.clock.nowMs())
+    const losses = services[0] && forecast.get(subjectKeyOf(services[0]))
     const stopped = services.filter(isStopped).map(({ spec }) => spec.name)
     const Stopped = stopped.length > 0 && { Services: stopped.sort(), IsWhole: stopped.length === services.length }
     return {
@@ -156,6 +180,7 @@ async function describeSubjects(
       Data: withoutRepeats(rows),
       ...(Backup && { Backup }),
       ...(Undo && { Undo }),
+      ...(losses && { HostLosses: mergeLosses(losses) }),
     }
   }
   return Promise.all(subjects.map(describe))

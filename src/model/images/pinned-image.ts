@@ -119,6 +119,12 @@ export function withoutTagTime(task: TaskSpec): TaskSpec {
   return withPinnedImage(task, pinned && { builds: pinned.builds, taggedAtMs: 0 })
 }
 
+/** A pinned build that only one node has. */
+export interface LoneImage {
+  id: string
+  nodeId: string
+}
+
 export interface KeepImageRequest {
   id: string
   /** The image as the service names it. */

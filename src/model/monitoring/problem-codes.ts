@@ -280,6 +280,12 @@ export const problemCodes = {
     meaning: 'The move of a volume has failed or waits, or the promotion of a standby copy has left writes behind.',
     remedy: 'See "skep volume moves".',
   },
+  'failover-incomplete': {
+    section: 'services',
+    check: 'standby copy',
+    meaning: 'A stack asks for automatic failover, and would not survive the loss of some host.',
+    remedy: 'Remove the causes that "skep status STACK" names.',
+  },
   'failover-failed': {
     section: 'services',
     check: 'volume move',

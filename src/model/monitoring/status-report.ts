@@ -6,6 +6,7 @@ import type { DataProtection } from '../data/protection.js'
 import { shortCommit, withoutStack } from '../stacks/revision-text.js'
 import type { RevisionOutcome } from '../stacks/stack-history.js'
 import type { Finding } from './doctor-report.js'
+import type { HostLoss } from './host-loss.js'
 import type { Site } from './site.js'
 
 /** The answer of `GET /skep/v1/status`, which `skep status` and the dashboard's first page show. */
@@ -40,6 +41,11 @@ export interface StackStatus {
   Backup?: BackupSummary
   /** Present for a stack that has snapshots, or gets them by itself. */
   Undo?: UndoSummary
+  /**
+   * What the loss of each host would do, the worst first. Absent with a single host, for a stack that is stopped or down,
+   * and while the swarm has no leader or a node is about to be down.
+   */
+  HostLosses?: HostLoss[]
 }
 
 /** A version from which running tasks were made. */

@@ -31418,6 +31418,142 @@ export namespace skep {
         }
 
         /**
+         * Properties of a LoneImage.
+         * @deprecated Use skep.v1.LoneImage.$Properties instead.
+         */
+        interface ILoneImage extends skep.v1.LoneImage.$Properties {
+        }
+
+        /** Represents a LoneImage. */
+        class LoneImage {
+
+            /**
+             * Constructs a new LoneImage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.LoneImage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LoneImage id. */
+            id: string;
+
+            /** LoneImage nodeId. */
+            nodeId: string;
+
+            /**
+             * Creates a new LoneImage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LoneImage instance
+             */
+            static create(properties: skep.v1.LoneImage.$Shape): skep.v1.LoneImage & skep.v1.LoneImage.$Shape;
+            static create(properties?: skep.v1.LoneImage.$Properties): skep.v1.LoneImage;
+
+            /**
+             * Encodes the specified LoneImage message. Does not implicitly {@link skep.v1.LoneImage.verify|verify} messages.
+             * @param message LoneImage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.LoneImage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LoneImage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.LoneImage & skep.v1.LoneImage.$Shape} LoneImage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LoneImage & skep.v1.LoneImage.$Shape;
+        }
+
+        namespace LoneImage {
+
+            /** Properties of a LoneImage. */
+            interface $Properties {
+
+                /** LoneImage id */
+                id?: (string|null);
+
+                /** LoneImage nodeId */
+                nodeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LoneImage. */
+            type $Shape = skep.v1.LoneImage.$Properties;
+        }
+
+        /**
+         * Properties of a LoneImages.
+         * @deprecated Use skep.v1.LoneImages.$Properties instead.
+         */
+        interface ILoneImages extends skep.v1.LoneImages.$Properties {
+        }
+
+        /** Represents a LoneImages. */
+        class LoneImages {
+
+            /**
+             * Constructs a new LoneImages.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.LoneImages.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LoneImages images. */
+            images: skep.v1.LoneImage.$Properties[];
+
+            /**
+             * Creates a new LoneImages instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LoneImages instance
+             */
+            static create(properties: skep.v1.LoneImages.$Shape): skep.v1.LoneImages & skep.v1.LoneImages.$Shape;
+            static create(properties?: skep.v1.LoneImages.$Properties): skep.v1.LoneImages;
+
+            /**
+             * Encodes the specified LoneImages message. Does not implicitly {@link skep.v1.LoneImages.verify|verify} messages.
+             * @param message LoneImages message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.LoneImages.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LoneImages message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.LoneImages & skep.v1.LoneImages.$Shape} LoneImages
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LoneImages & skep.v1.LoneImages.$Shape;
+        }
+
+        namespace LoneImages {
+
+            /** Properties of a LoneImages. */
+            interface $Properties {
+
+                /** LoneImages images */
+                images?: (skep.v1.LoneImage.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LoneImages. */
+            type $Shape = skep.v1.LoneImages.$Properties;
+        }
+
+        /**
          * Properties of an IdsRequest.
          * @deprecated Use skep.v1.IdsRequest.$Properties instead.
          */

@@ -130,6 +130,7 @@ export function controlClient(client: Client<ControlMethods>): Control {
     cancelVolumeMove: (ref) => client.cancelVolumeMove({ ref }),
     rebalance: () => done(client.rebalance({})),
     planRebalance: () => client.planRebalance({}),
+    listLoneImages: async () => (await client.listLoneImages({})).images,
     resumeSchedules: () => done(client.resumeSchedules({})),
     setBackupPlace: (place, actor) => done(client.setBackupPlace(place, { actor })),
     requestBackups: async (ids, actor) => (await client.requestBackups({ ids }, { actor })).requests,

@@ -27,6 +27,7 @@ import type { GrantChange, StackGrants } from '#model/access/grant.js'
 import type { Network, NetworkSpec } from '#model/network.js'
 import type { Node, NodeSpec } from '#model/node.js'
 import type { OneOff, OneOffRequest } from '#model/jobs/one-off.js'
+import type { LoneImage } from '#model/images/pinned-image.js'
 import type { RebalancePlan } from '#model/services/rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
@@ -232,6 +233,7 @@ export const controlService = service('Control', {
   cancelVolumeMove: unary(refCodec, volumeMoveCodec, managers),
   rebalance: unary(emptyCodec, emptyCodec, managers),
   planRebalance: unary(emptyCodec, codec<RebalancePlan>(skep.v1.RebalancePlan), managers, readOnly),
+  listLoneImages: unary(emptyCodec, codec<{ images: LoneImage[] }>(skep.v1.LoneImages), managers, readOnly),
   resumeSchedules: unary(emptyCodec, emptyCodec, managers),
   setBackupPlace: unary(codec<TestedPlace>(skep.v1.TestedBackupPlace), emptyCodec, managers),
   requestBackups: unary(
@@ -401,6 +403,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     cancelVolumeMove: ({ ref }) => control.cancelVolumeMove(ref),
     rebalance: () => done(control.rebalance()),
     planRebalance: () => control.planRebalance(),
+    listLoneImages: async () => ({ images: await control.listLoneImages() }),
     resumeSchedules: () => done(control.resumeSchedules()),
     setBackupPlace: (place, { actor }) => done(control.setBackupPlace(place, actor)),
     requestBackups: async ({ ids }, { actor }) => ({ requests: await control.requestBackups(ids, actor) }),

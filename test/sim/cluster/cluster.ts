@@ -61,6 +61,8 @@ export class SimCluster {
   readonly log: EventLog
   readonly containers: RunningContainers
   readonly state: CommittedState
+  readonly writes: NoWriteIsLost
+  readonly sharedVolumes: Set<string>
   /** The release that daemons report. Without one, managers ask them no question that a later release has added. */
   release = ''
   /** Set it before the first host starts. Without it, the swarm has no backups and follows nothing. */
@@ -94,6 +96,8 @@ export class SimCluster {
       host: findHost,
       nowMs: () => this.clock.nowMs(),
     })
+    this.writes = writes
+    this.sharedVolumes = oneWriter.sharedVolumes
     const promotions = new PromotionsAreSafe({
       violation,
       clock: this.clock,

@@ -12,6 +12,8 @@ import { sharedVolume } from './specs.js'
  * ends where the managers have given a node up, unless its task has `--stop-on-disconnect`.
  */
 export class OneWriter {
+  /** The volumes that several services are meant to use at once. */
+  readonly sharedVolumes = new Set([sharedVolume])
   /** The ids of services that have ever asked for start-first. */
   private readonly overlapping = new Set<string>()
   /** The ids of the new tasks of moves, which start beside the old ones. */
@@ -52,7 +54,7 @@ export class OneWriter {
     if (old.host !== young.host)
       return isSameSlot && ![old, young].some((one) => this.isOutOfReach(one)) ? 'its slot' : undefined
     const volume = volumesOf(old.container).find((name) => volumesOf(young.container).includes(name))
-    if (volume !== undefined && volume !== sharedVolume) return `the volume ${volume}`
+    if (volume !== undefined && !this.sharedVolumes.has(volume)) return `the volume ${volume}`
     return isSameSlot ? 'its slot' : undefined
   }
 

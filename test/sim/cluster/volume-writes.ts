@@ -63,10 +63,14 @@ export class NoWriteIsLost {
     }
   }
 
+  timeOf(write: number): number {
+    return this.timesMs[write - 1] ?? 0
+  }
+
   private notePromise({ id, meta, sourceId, volumes }: VolumeMove, { momentMs }: Takeover): void {
     // The leader's clock may be ahead, and the commit may have taken a while.
     const beforeMs = Math.min(momentMs - epochMs, this.deps.nowMs() - (meta.createdAtMs - momentMs))
-    const isPromised = (write: number): boolean => (this.timesMs[write - 1] ?? 0) < beforeMs
+    const isPromised = (write: number): boolean => this.timeOf(write) < beforeMs
     this.promised.set(id, new Map(volumes.map((name) => [name, this.writesOn(sourceId, name).filter(isPromised)])))
   }
 

@@ -336,6 +336,9 @@ export class FakeControl implements Control {
   judgeStack(stack: string): Promise<never> {
     return this.getStack(stack)
   }
+  async listLoneImages(): Promise<never[]> {
+    return []
+  }
   getDrill(stack: string): Promise<never> {
     return this.getStack(stack)
   }

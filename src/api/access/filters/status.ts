@@ -1,4 +1,5 @@
 import type { BackupSummary } from '#model/backups/backup-summary.js'
+import type { HostLoss, LossCause } from '#model/monitoring/host-loss.js'
 import type { StatusReport } from '#model/monitoring/status-report.js'
 import type { Scope } from '../scope.js'
 import { filterFindings } from './problems.js'
@@ -14,8 +15,31 @@ export function filterStatus(scope: Scope, report: StatusReport): StatusReport {
       ...pick(stack, 'Name', 'Kind', 'Sites', 'Versions'),
       Data: filterProtection(scope, stack.Data),
       ...(stack.Backup && { Backup: filterBackup(scope, stack.Backup) }),
+      ...(stack.HostLosses && { HostLosses: stack.HostLosses.map((loss) => filterLoss(scope, loss)) }),
     })),
     Findings: filterFindings(scope, report.Findings),
+  }
+}
+
+function filterLoss(scope: Scope, loss: HostLoss): HostLoss {
+  const filterCause = (cause: LossCause): LossCause => ({
+    ...pick(cause, 'Kind', 'Service', 'Host', 'Detail', 'IsUncertain'),
+    ...((cause.Kind !== 'needs' || scope.sees('service', cause.Name)) && pick(cause, 'Name')),
+  })
+  return {
+    ...pick(
+      loss,
+      'Hosts',
+      'Outcome',
+      'Interrupted',
+      'BackSeconds',
+      'LossSeconds',
+      'LeftData',
+      'Reduced',
+      'Clusters',
+      'LacksQuorum',
+    ),
+    Causes: filterTexts(scope, filterMessages(scope, loss.Causes.map(filterCause))),
   }
 }
 

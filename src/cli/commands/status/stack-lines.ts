@@ -18,10 +18,12 @@ import {
 import { withoutStack } from '#model/stacks/revision-text.js'
 import { escapeControls, textWidth } from '../../terminal-text.js'
 import { localMinute } from '../../units.js'
+import { lossLines, sumUpLosses } from './loss-lines.js'
 import { cut, pad, wrapAfter, type View } from './lines.js'
 
 const kindNotes = { stack: '', service: ' (service)', project: ' (Compose project)' }
 const nameColumnsMax = 32
+const allColumnsMin = 100
 const halfYearMs = 182 * 86_400_000
 
 function describeSince({ Since }: RunningVersion, nowMs: number): string {
@@ -57,6 +59,7 @@ export function blockLines(stack: StackStatus, view: View): string[] {
     }),
     ...ofUndo.flatMap(({ text }, at) => wrapAfter(at === 0 ? '  undo  ' : '  note  ', text, view.columns)),
     ...ofBackups.flatMap(({ kind, text }) => wrapAfter(`  ${kind}  `, text, view.columns)),
+    ...lossLines(stack, view),
   ]
 }
 
@@ -84,18 +87,38 @@ export function tableLines(stacks: readonly StackStatus[], { columns, nowMs }: V
   const cellsOf = (stack: StackStatus): string[] => {
     const [newest] = stack.Versions
     const since = newest ? describeSince(newest, nowMs) : '-'
-    return [stack.Name, sumUpSites(stack), sumUpVersions(stack), since, sumUpData(stack), sumUpBackup(stack, nowMs)]
+    return [
+      stack.Name,
+      sumUpSites(stack),
+      sumUpVersions(stack),
+      since,
+      sumUpData(stack),
+      sumUpBackup(stack, nowMs),
+      sumUpLosses(stack),
+    ]
   }
   const hasBackups = stacks.some((stack) => sumUpBackup(stack, nowMs) !== '-')
-  const header = ['NAME', 'SITES', 'VERSION', 'SINCE', 'COPY ELSEWHERE', ...(hasBackups ? ['BACKUP'] : [])]
-  const rows = [header, ...sorted.map(cellsOf)].map((cells) =>
-    cells.slice(0, header.length).map((cell) => escapeControls(cell)),
+  const hasLosses = stacks.some(({ HostLosses }) => HostLosses)
+  // A narrow screen has no room for all seven columns.
+  const hasSince = !hasBackups || !hasLosses || columns >= allColumnsMin
+  const titles = [
+    'NAME',
+    'SITES',
+    'VERSION',
+    hasSince && 'SINCE',
+    'COPY ELSEWHERE',
+    hasBackups && 'BACKUP',
+    hasLosses && 'HOST LOST',
+  ]
+  const header = titles.filter((title) => title !== false)
+  const rows = [header, ...sorted.map((stack) => cellsOf(stack).filter((_, at) => titles[at]))].map((cells) =>
+    cells.map((cell) => escapeControls(cell)),
   )
   const widths = header.map((_, at) => Math.max(...rows.map((cells) => textWidth(cells[at] ?? ''))))
   const excess = (): number => widths.reduce((sum, width) => sum + width + 2, -2) - columns
   for (const at of [2, 0])
     widths[at] = Math.max(
-      Math.min(hasBackups && at === 2 ? 7 : 12, widths[at] ?? 0),
+      Math.min((hasBackups || hasLosses) && at === 2 ? 7 : 12, widths[at] ?? 0),
       (widths[at] ?? 0) - Math.max(0, excess()),
     )
   return rows.flatMap((cells, index) => [

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks'
+import { isPassingCause } from '#model/monitoring/host-loss.js'
 import { sitesSince } from '#model/monitoring/site.js'
 import type { StatusReport } from '#model/monitoring/status-report.js'
 import { isAtLeast } from '#model/release.js'
@@ -10,17 +11,18 @@ const settledEveryMs = 30_000
 const unsettledEveryMs = 5_000
 
 /** Loads the report of `skep status` without doctor's findings, which the page has live. */
-export function useStatus(stack?: string): CallState<StatusReport> {
+export function useStatus(stack?: string, isNeedless = false): CallState<StatusReport> {
   const [everyMs, setEveryMs] = useState(settledEveryMs)
   const skip = !isAtLeast(host.value?.version ?? '', sitesSince)
   const version = [host.value?.isManager, services.value.size, containers.value.length, findings.value.length].join()
-  const state = useCall('state.status', stack, { everyMs, version, skip })
+  const state = useCall('state.status', stack, { everyMs, version, skip: skip || isNeedless })
   setEveryMs(state.value?.Stacks.some(isUnsettled) ? unsettledEveryMs : settledEveryMs)
-  return skip ? { error: `Sites, versions and copies need skep ${sitesSince} on this host.` } : state
+  return skip && !isNeedless ? { error: `Sites, versions and copies need skep ${sitesSince} on this host.` } : state
 }
 
-const isUnsettled = ({ Sites, Versions, Backup }: StatusReport['Stacks'][number]): boolean =>
+const isUnsettled = ({ Sites, Versions, Backup, HostLosses = [] }: StatusReport['Stacks'][number]): boolean =>
   Versions.length > 1 ||
+  HostLosses.some(({ Causes }) => Causes.some(isPassingCause)) ||
   Backup?.State === 'waiting' ||
   Backup?.IsRestoring === true ||
   Versions[0]?.Outcome === 'running' ||

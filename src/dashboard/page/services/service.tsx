@@ -86,7 +86,7 @@ function Service({ service }: { service: SwarmService }): VNode {
       )}
       <Runs service={service} tasks={tasks} />
       <Tasks service={service} tasks={tasks} />
-      <Protection service={name} />
+      <Protection service={name} stack={stack || name} />
       <Charts id={id} />
       <Decisions service={service} />
       {!isUpdateOpen(service) && (

@@ -5,8 +5,11 @@ import { ErrorNote, Loading, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { Table, type Column } from '../components/table.js'
 import { useCall } from '../live/hooks.js'
+import { nodes } from '../live/state.js'
+import { useStatus } from '../overview/use-status.js'
 import type { PageProps } from '../page.js'
 import { paths } from '../paths.js'
+import { HostLosses, listLossRows } from './host-losses.js'
 
 const everyMs = 5_000
 
@@ -25,24 +28,39 @@ const columns: Column<DataProtection>[] = [
   { title: 'Protection', render: ({ Details }) => <span class="muted">{Details.join('; ')}</span> },
 ]
 
-/** What the loss of a host would cost now, for the data of one service or of all. */
-export function Protection({ service, query }: { service?: string; query?: PageProps['query'] }): VNode | null {
+interface ProtectionProps {
+  /** These two are absent for all services. A service outside of stacks stands for its stack. */
+  service?: string
+  stack?: string
+  query?: PageProps['query']
+}
+
+/** What the loss of a host would do to the stacks, and would cost of their data. */
+export function Protection({ service, stack, query }: ProtectionProps): VNode | null {
   const { value: all, error } = useCall('volumes.protection', { service }, { everyMs })
+  const status = useStatus(stack, nodes.value.size < 2)
   if (!all && error === undefined) return <Loading what="the data at risk" />
   const rows = query
     ? filterRows(all ?? [], query, ({ Service, Data, NodeName }) => `${Data} ${NodeName} ${Service}`)
     : (all ?? [])
-  if (rows.length === 0 && error === undefined) return null
+  const allLosses = listLossRows(status.value?.Stacks ?? [])
+  const losses = query
+    ? filterRows(allLosses, query, (row) => `${row.stack.Name} ${row.loss.Hosts.join(' ')}`)
+    : allLosses
+  if (rows.length + losses.length === 0 && error === undefined) return null
   return (
     <Section title="If a host is lost">
-      <ErrorNote error={error} />
-      <Table
-        isStacked
-        label="Data at risk"
-        columns={service === undefined ? [serviceColumn, ...columns] : columns}
-        rows={rows}
-        keyOf={({ Service, Data, NodeID }) => `${Service} ${NodeID} ${Data}`}
-      />
+      <ErrorNote error={error ?? status.error} />
+      {losses.length > 0 && <HostLosses rows={losses} />}
+      {rows.length > 0 && (
+        <Table
+          isStacked
+          label="Data at risk"
+          columns={service === undefined ? [serviceColumn, ...columns] : columns}
+          rows={rows}
+          keyOf={({ Service, Data, NodeID }) => `${Service} ${NodeID} ${Data}`}
+        />
+      )}
     </Section>
   )
 }

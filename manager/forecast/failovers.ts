@@ -1,0 +1,82 @@
+import { kindOf, messageOf } from '#base/errors.js'
+import { copyEveryMsOf } from '#model/data/copy-labels.js'
+import { lossMsOf } from '#model/data/copy-pace.js'
+import { failoverOf, isOptedOut, listFailoverMounts } from '#model/data/failover.js'
+import { lastingSourceOf, localVolumeMounts, type VolumeUser } from '#model/data/local-volumes.js'
+import type { PlannedPromotion } from '#model/data/volume-move.js'
+import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
+import type { LossCause } from '#model/monitoring/host-loss.js'
+import type { Task } from '#model/task.js'
+import { groupsOn, groupWith, type BoundSlot } from '../data/moves/groups.js'
+import { checkAutomaticPromotion, planPromotion } from '../data/moves/promotions.js'
+import { relocateVolumes } from '../data/moves/transitions.js'
+import { findFailoverObstacle, findFencelessCause, listWriters } from '../data/rules/failover-policy.js'
+import type { Steps } from '../store/steps.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+
+export type VolumeCause = Omit<LossCause, 'Service'>
+
+export interface Promotion {
+  /** It waits until these tasks must have stopped. */
+  writers: Task[]
+  lossMs: number
+  services: string[]
+}
+
+/** What becomes of the lost node's volumes that have a standby record, by their names. */
+export type VolumeFates = Map<string, Promotion | VolumeCause>
+
+/** Promotes the copies that the leader would promote by itself. In `tx`, the node is down, and its tasks have successors. */
+export function* failOver(tx: WriteTx, nodeId: string, nowMs: number): Steps<VolumeFates> {
+  const fates: VolumeFates = new Map()
+  const standbys = tx.list('volumeStandby').filter(({ primaryId, everyMs }) => primaryId === nodeId && everyMs > 0)
+  const groups = standbys.length > 0 ? groupsOn(tx, nodeId) : []
+  for (const standby of standbys) {
+    yield
+    const { slots } = groupWith(groups, standby.volumes)
+    const planned = findObstacle(tx, standby, slots) ?? plan(tx, standby, nowMs)
+    if ('Kind' in planned) {
+      for (const Name of standby.volumes) fates.set(Name, { ...planned, Name })
+      continue
+    }
+    const promotion = {
+      writers: listWriters(tx, standby),
+      lossMs: Math.max(planned.lostMs, lossMsOf(standby)),
+      services: planned.services,
+    }
+    relocateVolumes(tx, planned)
+    for (const volume of planned.volumes) fates.set(volume, promotion)
+  }
+  return fates
+}
+
+function findObstacle(tx: ReadTx, standby: VolumeStandby, slots: readonly BoundSlot[]): VolumeCause | undefined {
+  const { kind } = findFailoverObstacle(tx, standby, slots) ?? {}
+  if (kind === undefined) return undefined
+  if (!goodCopyOf(standby) && standby.error !== '') return { Kind: 'copy-unusable', Detail: standby.error }
+  if (kind === 'no-copy') return { Kind: 'first-copy' }
+  if (kind === 'far-behind' || kind === 'before-restore') return { Kind: 'copy-behind' }
+  if (kind !== 'unfenced') return { Kind: kind }
+  const isComing = findFencelessCause(tx, standby.primaryId, slots) === undefined
+  return { Kind: isComing ? 'first-fence' : 'unfenced' }
+}
+
+function plan(tx: ReadTx, { id }: VolumeStandby, nowMs: number): PlannedPromotion | VolumeCause {
+  try {
+    checkAutomaticPromotion(tx, id, nowMs)
+    return planPromotion(tx, id, nowMs)
+  } catch (thrown) {
+    if (kindOf(thrown) !== 'conflict') throw thrown
+    return { Kind: 'copy-unusable', Detail: messageOf(thrown) }
+  }
+}
+
+/** Why a volume of this user has no standby record. */
+export function explainMissingCopy(tx: ReadTx, user: VolumeUser, Name: string): VolumeCause {
+  const spec = tx.get('service', user.serviceId)?.spec
+  const mount = spec && localVolumeMounts(spec.task).find(({ source }) => lastingSourceOf(user, source)?.name === Name)
+  if (!spec || !mount) return { Kind: 'no-copy', Name }
+  if (listFailoverMounts(spec).includes(mount) || copyEveryMsOf(mount.volume?.labels) !== undefined)
+    return { Kind: 'first-copy', Name }
+  return { Kind: failoverOf(spec) !== undefined && isOptedOut(mount) ? 'opted-out' : 'no-copy', Name }
+}
