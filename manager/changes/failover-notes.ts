@@ -12,6 +12,7 @@ import {
   followsCopies,
   isOptedOut,
   listFailoverMounts,
+  namesVolumesForFailover,
 } from '#model/data/failover.js'
 import { localVolumeMounts, volumeUserOf } from '#model/data/local-volumes.js'
 import { imageVolumePathsOf, isSystemPath, keepsData } from '#model/data/task-data.js'
@@ -116,9 +117,10 @@ function describeUncovered(tx: ReadTx, stack: string, service: Service): string[
   const paths = mounts
     .flatMap((mount) => (mount.readOnly ? [] : (boundPathOfMount(mount) ?? [])))
     .filter((path) => !isSystemPath(path))
-  const unnamed = hasDefaults(tx, stack)
-    ? []
-    : [...mounts.filter(isUnnamedVolume).map(({ target }) => target), ...imageVolumePathsOf(tx.tasksByService(id))]
+  const unnamed =
+    hasDefaults(tx, stack) || namesVolumesForFailover(spec)
+      ? []
+      : [...mounts.filter(isUnnamedVolume).map(({ target }) => target), ...imageVolumePathsOf(tx.tasksByService(id))]
   const leftOut = localVolumeMounts(task).filter(isOptedOut).map(nameOf)
   const isCopied = listFailoverMounts(spec).length > 0
   const homes = new VolumeHomes(tx)
@@ -131,7 +133,7 @@ function describeUncovered(tx: ReadTx, stack: string, service: Service): string[
       : []),
     ...(unnamed.length > 0
       ? [
-          `x-failover cannot copy the volume of ${name} at ${listNames(unnamed)}, because each task gets a new one. Mount a named volume there, or use "skep deploy".`,
+          `x-failover cannot copy the volume of ${name} at ${listNames(unnamed)}, because each task gets a new one. Mount a named volume there, or update it stop-first.`,
         ]
       : []),
     ...(leftOut.length > 0

@@ -1,10 +1,10 @@
 import { listUnnamedPaths } from '#model/data/default-volumes.js'
-import { adoptVolumes, hasUnnamedVolumes } from '../specs/defaults/adopt-volumes.js'
+import { adoptsVolumes, adoptVolumes, hasUnnamedVolumes } from '../specs/defaults/adopt-volumes.js'
 import { batch } from '../store/batch.js'
 import type { ReadTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 
-/** Names the volumes that the tasks of a stack with the defaults have without a name. */
+/** Names the volumes that the tasks of a stack with the defaults or with `x-failover` have without a name. */
 class VolumeAdoption implements LoopHandler {
   readonly name = 'volume adoption'
   private readonly due = new Set<string>()
@@ -16,7 +16,7 @@ class VolumeAdoption implements LoopHandler {
   reset(tx: ReadTx): void {
     this.due.clear()
     this.waiting.clear()
-    for (const { id, spec } of tx.list('service')) if (spec.defaults) this.due.add(id)
+    for (const { id, spec } of tx.list('service')) if (adoptsVolumes(spec)) this.due.add(id)
   }
 
   observe(change: StoreChange): void {
@@ -26,7 +26,7 @@ class VolumeAdoption implements LoopHandler {
     } else if (change.table === 'service') {
       const { id, spec } = change.object
       if (
-        spec.defaults &&
+        adoptsVolumes(spec) &&
         (change.old?.specVersion !== change.object.specVersion || listUnnamedPaths(spec.task).length > 0)
       )
         this.due.add(id)
@@ -36,7 +36,10 @@ class VolumeAdoption implements LoopHandler {
 
   async run(): Promise<void> {
     const { store } = this.deps
-    const ids = [...this.due].filter((id) => store.view().get('service', id)?.spec.defaults)
+    const ids = [...this.due].filter((id) => {
+      const service = store.view().get('service', id)
+      return service && adoptsVolumes(service.spec)
+    })
     this.due.clear()
     await batch(store, ids, (tx, id) => {
       const service = tx.get('service', id)

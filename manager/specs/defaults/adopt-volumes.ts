@@ -4,6 +4,7 @@
  */
 import { groupBy } from '#base/group.js'
 import { listUnnamedPaths, withVolumesAt } from '#model/data/default-volumes.js'
+import { namesVolumesForFailover } from '#model/data/failover.js'
 import { imageVolumePathsOf, keepsData } from '#model/data/task-data.js'
 import { runsAtLeast } from '#model/release.js'
 import { taskSpecsEqual } from '#model/schema/equality.js'
@@ -24,6 +25,9 @@ const tasksMax = 200
 
 const listPaths = (task: Task): string[] => [...listUnnamedPaths(task.spec), ...imageVolumePathsOf([task])].sort()
 
+export const adoptsVolumes = (spec: ServiceSpec): boolean =>
+  spec.defaults !== undefined || namesVolumesForFailover(spec)
+
 export const hasUnnamedVolumes = (task: Task): boolean => listPaths(task).length > 0
 
 /**
@@ -33,7 +37,7 @@ export const hasUnnamedVolumes = (task: Task): boolean => listPaths(task).length
 export function adoptVolumes(tx: WriteTx, service: Service): boolean {
   const { id, spec } = service
   const stack = spec.labels[stackLabel]
-  if (!spec.defaults || stack === undefined || !keepsData(spec)) return true
+  if (!adoptsVolumes(spec) || stack === undefined || !keepsData(spec)) return true
   const tasks = listPresentTasks(tx, service)
   const reported = imageVolumePathsOf(tasks.filter((task) => identifyImage(task.spec) === identifyImage(spec.task)))
   const paths = [...listUnnamedPaths(spec.task), ...reported].sort()

@@ -11,6 +11,7 @@ import {
   withVolumesAt,
 } from '#model/data/default-volumes.js'
 import { stackMountPrefix } from '#model/data/directory-location.js'
+import { namesVolumesForFailover } from '#model/data/failover.js'
 import { cleanPath, findUncoveredPaths, keepsData } from '#model/data/task-data.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { volumePolicyLabel } from '#model/data/volume-policy.js'
@@ -37,8 +38,10 @@ const targetsOf = (mounts: readonly MountSpec[]): string[] => mounts.map(({ targ
  */
 export function withDefaultVolumes(tx: ReadTx, spec: ServiceSpec, getsDefaults = false): ServiceSpec {
   const stack = spec.labels[stackLabel]
-  if (stack === undefined || !(getsDefaults || hasDefaults(tx, stack)) || !keepsData(spec)) return spec
+  if (stack === undefined || !keepsData(spec)) return spec
   const present = tx.byName('service', spec.name)?.spec
+  if (!(getsDefaults || hasDefaults(tx, stack) || namesVolumesForFailover(spec)))
+    return withKeptVolumes(spec, stack, present)
   const earlier = present ? mountsOf(present) : listMountsBeforeRemoval(tx, stack, spec.name)
   const named = targetsOf(earlier.filter((mount) => hasGivenName(spec.name, mount)))
   const image = spec.defaults?.image ?? present?.defaults?.image
@@ -50,6 +53,14 @@ export function withDefaultVolumes(tx: ReadTx, spec: ServiceSpec, getsDefaults =
   if (unnamed.length > 0 && tx.list('node').some(isOlder)) for (const path of unnamed) wanted.delete(path)
   const added = [...wanted].sort().filter((path) => !present || !awaitsAdoption(present, spec, path))
   const task = withVolumesAt(spec.task, stack, [...kept, ...added], (path) => chooseVolumeName(tx, spec, path, earlier))
+  return task === spec.task ? spec : { ...spec, task }
+}
+
+/** The volumes that `x-failover` has named keep their data without the key. */
+function withKeptVolumes(spec: ServiceSpec, stack: string, present: ServiceSpec | undefined): ServiceSpec {
+  const kept = present ? mountsOf(present).filter((mount) => isDefaultVolume(spec.name, mount)) : []
+  const nameOf = (path: string): string => kept.find(({ target }) => cleanPath(target) === path)?.source ?? ''
+  const task = withVolumesAt(spec.task, stack, targetsOf(kept), nameOf)
   return task === spec.task ? spec : { ...spec, task }
 }
 

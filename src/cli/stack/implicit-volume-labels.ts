@@ -3,6 +3,7 @@ import { defaultVolumeName, eachSlot, formerVolumeName, hasGivenName } from '#mo
 import { cleanPath } from '#model/data/task-data.js'
 import type { Mount } from '#model/engine-api/container.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { failoverSettings } from '#model/settings/failover-settings.js'
 import { listMounts } from '#compose/backup-keys.js'
 import type { ComposeFile } from '#compose/specification.js'
 import { scopedName } from './names.js'
@@ -47,7 +48,8 @@ function ensureMounts({ spec, present }: Target, name: string, hasDefaults: bool
   const container = spec.TaskTemplate?.ContainerSpec
   const service = spec.Name ?? ''
   const named = mountsOf(spec).filter(({ Type, Source }) => Type === 'volume' && Source === name)
-  if (named.length > 0 || !container || !hasDefaults) return named
+  const getsNames = hasDefaults || failoverSettings.mode.label in (spec.Labels ?? {})
+  if (named.length > 0 || !container || !getsNames) return named
   const withoutSlot = (text: string): string => text.replace(`.${eachSlot}`, '').replace(/\.\d+$/, '')
   const isNamed = (path: string): boolean =>
     [defaultVolumeName(service, path, undefined), formerVolumeName(service, path)].some((one) =>

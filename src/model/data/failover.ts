@@ -3,7 +3,7 @@
  * `--stop-on-disconnect`. The leader derives them, so a change of the key or of the managers restarts no task.
  */
 import type { MountSpec } from '../containers/container-spec.js'
-import type { ServiceSpec } from '../service.js'
+import { UpdateOrder, type ServiceSpec } from '../service.js'
 import { clusterOf } from '../services/service-cluster.js'
 import { stopOnDisconnectLabel } from '../services/stop-on-disconnect.js'
 import { failoverSettings } from '../settings/failover-settings.js'
@@ -30,6 +30,15 @@ export function failoverOf({ labels }: Pick<ServiceSpec, 'labels'>): FailoverMod
 export function followsCopies(spec: ServiceSpec): boolean {
   const isGlobal = spec.mode.kind === 'global' || spec.mode.kind === 'globalJob'
   return !isGlobal && !clusterOf(spec) && volumePolicyOf(spec) !== 'fresh'
+}
+
+/**
+ * Whether the service gets default volumes because of `x-failover`, also in a stack without the defaults. With
+ * `start-first`, two tasks would write to one.
+ */
+export function namesVolumesForFailover(spec: ServiceSpec): boolean {
+  const overlaps = [spec.update, spec.rollback].some((config) => config?.order === UpdateOrder.startFirst)
+  return failoverOf(spec) !== undefined && followsCopies(spec) && !overlaps
 }
 
 /** Whether the file leaves the volume without a standby copy. */

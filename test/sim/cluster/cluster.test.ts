@@ -9,6 +9,7 @@ import {
   stopsOnDisconnect,
 } from './cut-off-node.js'
 import { servesAfterFailedChanges } from './failed-changes.js'
+import { failsOverInPartition } from './fenced-stack.js'
 import { fillsNode } from './full-node.js'
 import { everydaySeedCount, lifeTimeoutMs, live, shortLife, shortSeeds } from './life.js'
 import {
@@ -77,6 +78,9 @@ describe('a simulated swarm', () => {
   it('keeps a task that has run all through a cut, and replaces one that has not', outlivesCut)
 
   it('opens a volume only after its old task has stopped, on a node that returns', returnsWithVolume)
+
+  for (const direction of ['from', 'to', 'both'] as const)
+    it(`gives x-failover no second writer in a partition (${direction})`, () => failsOverInPartition(direction))
 
   it('stops a task with --stop-on-disconnect before it runs elsewhere', stopsOnDisconnect)
 

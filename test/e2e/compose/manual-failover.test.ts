@@ -1,0 +1,108 @@
+import { strict as assert } from 'node:assert'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { VolumeStatusJson } from '#model/data/volume-status.js'
+import { powerCut } from '../../lab/faults.js'
+import type { LabHost } from '../../lab/lab-host.js'
+import type { Lab } from '../../lab/lab.js'
+import { converged, joinSwarm, printLogs, initSwarm, startLab } from '../../lab/swarm.js'
+import { eventually } from '../../support/eventually.js'
+import { quickService } from '../../support/sources/lab-forge.js'
+
+/** Each test goes on with the stack of the one before. It begins on h2, and h3 joins later. */
+describe('x-failover: manual, in a stack of "stack deploy"', function () {
+  this.timeout(300_000)
+  this.bail(true)
+  let lab: Lab
+  let manager: LabHost
+  let folder: string
+  const volumes = ['shop_db.data.1', 'shop_uploads']
+
+  before(async () => {
+    lab = await startLab(3)
+    manager = lab.host(1)
+    await initSwarm(manager, '--availability', 'pause')
+    await joinSwarm(lab.host(2), manager)
+    folder = join(lab.folder, 'project')
+    mkdirSync(folder)
+    writeFileSync(join(folder, 'Dockerfile'), 'FROM busybox\nVOLUME /data\n')
+    await manager.skep('build', '-t', 'db', folder)
+  })
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await printLogs(lab, 25)
+  })
+  after(() => lab?.close())
+
+  function deploy(top: object, ...flags: string[]) {
+    const services = {
+      db: quickService({ image: 'db' }),
+      web: quickService({ volumes: ['uploads:/data'] }),
+      cache: quickService({ volumes: ['cache:/data'] }),
+    }
+    const file = join(folder, 'compose.yml')
+    writeFileSync(file, JSON.stringify({ ...top, services, volumes: { uploads: {}, cache: { 'x-failover': false } } }))
+    return manager.runSkep(['stack', 'deploy', '-c', file, ...flags, 'shop'])
+  }
+
+  const inService = (key: string, line: string) => manager.skep('service', 'exec', `shop_${key}`, 'sh', '-c', line)
+  const listTasks = (): Promise<(string | undefined)[]> =>
+    Promise.all(['db', 'web'].map(async (key) => (await converged(manager, `shop_${key}`, 1, 90_000))[0]?.ID))
+
+  async function waitForCopies(names: readonly string[]): Promise<void> {
+    const sinceMs = Date.now()
+    const hasThem = async (): Promise<true> => {
+      const statuses = await manager.getJson<VolumeStatusJson[]>('/skep/v1/volume-statuses')
+      const copied = statuses.filter(({ Standby }) => Standby)
+      assert.deepEqual(copied.map(({ Name }) => Name).sort(), names)
+      assert.ok(
+        copied.every(({ Standby }) => Date.parse(Standby?.LastTime ?? '') > sinceMs),
+        JSON.stringify(copied),
+      )
+      return true
+    }
+    await eventually('the copies are as wanted', hasThem, { timeoutMs: 90_000, everyMs: 500 })
+  }
+
+  it("is turned on without a restart, also for an image's volume", async () => {
+    assert.equal((await deploy({})).code, 0)
+    const before = await listTasks()
+    for (const key of ['db', 'web']) await inService(key, `echo ${key} >/data/row`)
+    await joinSwarm(lab.host(3), manager)
+    const { stdout } = await deploy({ 'x-failover': 'manual' }, '--plan')
+    assert.match(stdout, /"skep volume promote shop"[^]*restarts no task[^]*leaves out shop_cache/)
+    assert.equal((await deploy({ 'x-failover': 'manual' })).code, 0)
+    await waitForCopies(volumes)
+    assert.deepEqual(await listTasks(), before)
+  })
+
+  it('goes on copying when one volume has been emptied', async () => {
+    await inService('web', 'rm /data/row')
+    await waitForCopies(volumes)
+    await inService('web', 'echo web >/data/row')
+    await waitForCopies(volumes)
+  })
+
+  it('is turned off without a restart, and on again by a rollback', async () => {
+    const before = await listTasks()
+    assert.equal((await deploy({})).code, 0)
+    await waitForCopies([])
+    await manager.skep('stack', 'rollback', '--yes', 'shop')
+    await waitForCopies(volumes)
+    assert.deepEqual(await listTasks(), before)
+  })
+
+  it('fails over with the one command that status and doctor print', async () => {
+    await manager.skep('service', 'rm', 'shop_cache')
+    await powerCut(lab, lab.host(2))
+    for (const command of ['status', 'doctor']) {
+      const advises = async (): Promise<true> => {
+        assert.match((await manager.runSkep([command])).stdout.replaceAll(/\s+/g, ' '), /"skep volume promote shop"/)
+        return true
+      }
+      await eventually(`${command} advises the command`, advises, { timeoutMs: 90_000, everyMs: 1_000 })
+    }
+    const output = await manager.skep('volume', 'promote', '--force', 'shop')
+    assert.match(output, /Promoted shop_db\.data\.1, shop_uploads on h3/)
+    for (const key of ['db', 'web']) assert.equal(await inService(key, 'cat /data/row'), key)
+  })
+})
