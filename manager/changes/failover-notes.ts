@@ -40,10 +40,15 @@ export function describeFailover(before: ReadTx, after: ReadTx, stack: string | 
   const [old = [], services = []] = [before, after].map((tx) =>
     membersOf(tx, stack, 'service').filter(({ spec }) => failoverOf(spec) !== undefined),
   )
-  if (services.length === 0)
-    return old.length > 0
-      ? [`x-failover is off, so ${stack} keeps only the standby copies and fences that its labels ask for.`]
-      : []
+  if (services.length === 0) {
+    const gap = describeLabelGap(after, stack)
+    return [
+      ...(old.length > 0
+        ? [`x-failover is off, so ${stack} keeps only the standby copies and fences that its labels ask for.`]
+        : []),
+      ...(gap !== undefined && gap !== describeLabelGap(before, stack) ? [gap] : []),
+    ]
+  }
   const [known, price] = [describePrice(before, stack, old), describePrice(after, stack, services)]
   const isSwitched = old.length === 0 && membersOf(before, stack, 'service').length > 0
   return [
@@ -52,6 +57,18 @@ export function describeFailover(before: ReadTx, after: ReadTx, stack: string | 
     ...describeMissing(after, services),
     ...services.flatMap((service) => describeUncovered(after, stack, service)),
   ]
+}
+
+/** Labels for one service's failover do not bring the stack back. */
+function describeLabelGap(tx: ReadTx, stack: string): string | undefined {
+  const members = membersOf(tx, stack, 'service')
+  const labelled = members.filter(({ spec }) => hasAutoLabels(spec))
+  const waiting = members.filter(
+    ({ spec }) =>
+      !hasAutoLabels(spec) && followsCopies(spec) && keepsData(spec) && localVolumeMounts(spec.task).length > 0,
+  )
+  if (labelled.length === 0 || waiting.length === 0) return undefined
+  return `The labels let ${listServices(labelled)} fail over, but ${listServices(waiting)} would wait for a lost host. "x-failover: true" covers the whole stack.`
 }
 
 function describePrice(tx: ReadTx, stack: string, services: readonly Service[]): string[] {

@@ -5,6 +5,7 @@ import { wantedCopy } from '#engine/volume/capture/send-copy.js'
 import { checkRsync } from '#engine/volume/rsync.js'
 import { isEmptyFolder } from '#engine/volume/tree-size.js'
 import { parsePauseMax, type Moment } from '#engine/volume/volume-moments.js'
+import { maxPauseLabel } from '#model/data/backup-labels.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
 import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
 import { mapOf, shape, text } from '#model/schema/json-check.js'
@@ -70,7 +71,7 @@ export class StandbySource {
     await volumes.stamps.checkAll(names, step.stamps)
     const before = names.map((name) => ({ name, createdMs: volumes.createdMsOf(name) }))
     await checkRsync(environment)
-    const [first = '', ...others] = names
+    const [first = '', ...others] = this.sortByPauseLimit(names)
     const moment = await moments.capture(first, signal, others, standbyId)
     const { version, isFullyCompared, pauseMs, method, mismatch } = moment
     try {
@@ -178,9 +179,17 @@ export class StandbySource {
 
   private readPauseMaxMs(names: readonly string[]): number {
     const { volumes } = this.deps
-    const [first = ''] = names
+    const [first = ''] = this.sortByPauseLimit(names)
     if (!volumes.has(first) || names.every((name) => this.deps.runningUsers(name).length === 0)) return 0
     return parsePauseMax(first, volumes.labelsOf(first))
+  }
+
+  /** The first volume's limit counts for the whole moment, so that is the one whose label allows the longest pause. */
+  private sortByPauseLimit(names: readonly string[]): string[] {
+    const { volumes } = this.deps
+    const limitOf = (name: string): number =>
+      volumes.has(name) && maxPauseLabel in volumes.labelsOf(name) ? parsePauseMax(name, volumes.labelsOf(name)) : -1
+    return names.toSorted((a, b) => limitOf(b) - limitOf(a))
   }
 
   private checkCopiable(name: string): void {

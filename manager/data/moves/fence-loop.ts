@@ -1,4 +1,4 @@
-import { behindMaxMs } from '#model/data/failover.js'
+import { behindMaxMs, failoverOf } from '#model/data/failover.js'
 import { goodCopyOf, promisedPeriodMsOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { NodeState } from '#model/node.js'
 import { ask, canAnswer } from '#model/questions/question.js'
@@ -30,6 +30,8 @@ const checkPeriodMs = 5_000
 class FenceLoop implements LoopHandler {
   readonly name = 'fences'
   private readonly fencedTaskIds = new Set<string>()
+  /** The services with the key, and the records that count as fenced. Without any, there is nothing to do. */
+  private readonly involvedIds = new Set<string>()
   /** By the id of the node. */
   private readonly confirmations: Jobs<string>
   private isDue = false
@@ -46,16 +48,24 @@ class FenceLoop implements LoopHandler {
 
   reset(tx: ReadTx): void {
     this.fencedTaskIds.clear()
+    this.involvedIds.clear()
+    for (const { id, spec } of tx.list('service')) this.noteInvolved(id, failoverOf(spec) === 'auto')
+    for (const { id, fencedNodeId } of tx.list('volumeStandby')) this.noteInvolved(id, fencedNodeId !== undefined)
     for (const task of tx.list('task')) this.noteTask(task, true)
     this.isDue = true
   }
 
   observe(change: StoreChange): void {
+    const isThere = change.action !== 'remove'
     if (change.table === 'task') {
-      this.noteTask(change.object, change.action !== 'remove')
+      this.noteTask(change.object, isThere)
       if (!change.object.spec.container?.mounts.length) return
-    } else if (!['service', 'node', 'volumeStandby'].includes(change.table)) return
-    if (this.fencedTaskIds.size + this.deps.store.view().count('volumeStandby') > 0) this.checkWithin(tickMs)
+    } else if (change.table === 'service')
+      this.noteInvolved(change.object.id, isThere && failoverOf(change.object.spec) === 'auto')
+    else if (change.table === 'volumeStandby')
+      this.noteInvolved(change.object.id, isThere && change.object.fencedNodeId !== undefined)
+    else if (change.table !== 'node') return
+    if (this.fencedTaskIds.size + this.involvedIds.size > 0) this.checkWithin(tickMs)
   }
 
   async run(): Promise<void> {
@@ -96,6 +106,11 @@ class FenceLoop implements LoopHandler {
 
   private checkWithin(delayMs: number): void {
     this.loop.wakeWithin('check', delayMs, () => (this.isDue = true))
+  }
+
+  private noteInvolved(id: string, isInvolved: boolean): void {
+    if (isInvolved) this.involvedIds.add(id)
+    else this.involvedIds.delete(id)
   }
 
   private noteTask(task: Task, isThere: boolean): void {

@@ -32,7 +32,8 @@ export const settingRules: Readonly<Record<string, Rule<string>>> = {
   'skep.copies': checkedAbove,
   'skep.copy-every': open,
   'skep.dns.starting-tasks': open,
-  'skep.failover': checkedAbove,
+  // It copies only volumes with which a task has started, so their nodes have checked the owner.
+  'skep.failover': open,
   'skep.follow': open,
   'skep.http': (text, context) => routesRule(httpRoutesOf({ [httpLabel]: text }), context),
   'skep.http.expect-errors': open,

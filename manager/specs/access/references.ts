@@ -1,10 +1,9 @@
 import type { MountSpec } from '#model/containers/container-spec.js'
 import { mountsWithCopies } from '#model/data/copy-labels.js'
-import { listFailoverMounts } from '#model/data/failover.js'
 import { currentNameOf } from '#model/services/file-version.js'
 import { imageRepositoryOf, patternOfTemplate, readOnlySuffix } from '#model/access/grant.js'
 import { isPredefinedNetwork } from '#model/network.js'
-import type { ServiceSpec, TaskSpec } from '#model/service.js'
+import type { TaskSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { isShippedBy, isShippedImage } from '#model/images/shipped-image.js'
 import { isPlaceSecret } from '../../stack-copies/rules/place-secret.js'
@@ -91,10 +90,10 @@ export function isOwnVolumeName(name: string, context: RuleContext): boolean {
 }
 
 /** A standby copy reads all volumes of the task without starting it, so no node would check their owner. */
-export const copiedVolumes: Rule<ServiceSpec> = (spec, { name }) =>
-  mountsWithCopies(spec.task).length + listFailoverMounts(spec).length === 0
+export const copiedVolumes: Rule<TaskSpec> = (task, { name }) =>
+  mountsWithCopies(task).length === 0
     ? []
-    : (spec.task.container?.mounts ?? []).flatMap(({ type, source }): Need[] => {
+    : (task.container?.mounts ?? []).flatMap(({ type, source }): Need[] => {
         const value = type === 'volume' && patternOfTemplate(source, name)
         return value ? [{ kind: 'volume', value }] : []
       })

@@ -46,7 +46,11 @@ export const taskRule = fields<TaskSpec>(
     }),
     forceUpdate: open,
   },
-  (task, context) => [...sharedNetworks(task, context), ...backedUpVolumes(task, context)],
+  (task, context) => [
+    ...sharedNetworks(task, context),
+    ...copiedVolumes(task, context),
+    ...backedUpVolumes(task, context),
+  ],
 )
 
 const updateRule = fields<UpdateConfig>({
@@ -73,44 +77,40 @@ export const portRule = fields<PortConfig>(
 )
 
 /** What a deployer needs for each field of a service, in the form in which it is stored. */
-export const serviceRule = fields<ServiceSpec>(
-  {
-    name: checkedAbove,
-    labels: labelsOn('service'),
-    task: taskRule,
-    mode: fields<{ kind: string; replicas?: number; maxConcurrent?: number; totalCompletions?: number }>({
-      kind: open,
-      replicas: open,
-      maxConcurrent: open,
-      totalCompletions: open,
-    }),
-    update: updateRule,
-    rollback: updateRule,
-    // The admission has moved them into the task.
-    networks: closed('networks belong in the TaskTemplate'),
-    endpoint: fields({ mode: open, ports: each(portRule) }),
-    before: fields({
-      dependsOn: each(fields({ service: dependency, condition: open, restart: open, optional: open })),
-      preStart: each(
-        fields<PreStartHook>(
-          { ...hookRules, image: checkedAbove, fixedImage: pinnedImageRule, perReplica: open },
-          ({ image, fixedImage }, context) =>
-            image === '' ? [] : imageNeeds(image, context, fixedImage !== undefined),
-        ),
+export const serviceRule = fields<ServiceSpec>({
+  name: checkedAbove,
+  labels: labelsOn('service'),
+  task: taskRule,
+  mode: fields<{ kind: string; replicas?: number; maxConcurrent?: number; totalCompletions?: number }>({
+    kind: open,
+    replicas: open,
+    maxConcurrent: open,
+    totalCompletions: open,
+  }),
+  update: updateRule,
+  rollback: updateRule,
+  // The admission has moved them into the task.
+  networks: closed('networks belong in the TaskTemplate'),
+  endpoint: fields({ mode: open, ports: each(portRule) }),
+  before: fields({
+    dependsOn: each(fields({ service: dependency, condition: open, restart: open, optional: open })),
+    preStart: each(
+      fields<PreStartHook>(
+        { ...hookRules, image: checkedAbove, fixedImage: pinnedImageRule, perReplica: open },
+        ({ image, fixedImage }, context) => (image === '' ? [] : imageNeeds(image, context, fixedImage !== undefined)),
       ),
-    }),
-    hasEmptyPrivileges: open,
-    omitsEmptyResources: open,
-    // No client can send it, and it only chooses among values that are open.
-    defaults: fields({
-      silent: open,
-      role: open,
-      mention: open,
-      isExposed: open,
-      isRestart: open,
-      hostnames: fields({ kept: open }),
-      image: fields({ volumes: open, listens: open, hasHealthCheck: open }),
-    }),
-  },
-  copiedVolumes,
-)
+    ),
+  }),
+  hasEmptyPrivileges: open,
+  omitsEmptyResources: open,
+  // No client can send it, and it only chooses among values that are open.
+  defaults: fields({
+    silent: open,
+    role: open,
+    mention: open,
+    isExposed: open,
+    isRestart: open,
+    hostnames: fields({ kept: open }),
+    image: fields({ volumes: open, listens: open, hasHealthCheck: open }),
+  }),
+})

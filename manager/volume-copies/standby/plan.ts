@@ -48,7 +48,12 @@ export function listWanted(tx: ReadTx, services: readonly Service[]): WantedStan
     const groupOf = (volume: string): VolumeGroup => groupWith(onNode, [volume])
     const requests = all.filter((one) => one.source !== 'failover' || findFailoverOwner(groupOf(one.volume)))
     const groups = new Map(requests.map(({ volume }) => groupOf(volume)).map((group) => [group.volumes.join(), group]))
-    return joinByStack(tx, primaryId, [...groups.values()]).map((group): WantedStandby => {
+    const hasLabels = ({ volumes }: VolumeGroup): boolean =>
+      requests.some(({ volume, source }) => source !== 'failover' && volumes.includes(volume))
+    const copied = [...groups.values()].map((group) =>
+      hasLabels(group) ? group : withUsedVolumes(tx, primaryId, group),
+    )
+    return joinByStack(tx, primaryId, copied).map((group): WantedStandby => {
       const own = requests.filter(({ volume }) => group.volumes.includes(volume))
       return {
         primaryId,
@@ -60,6 +65,16 @@ export function listWanted(tx: ReadTx, services: readonly Service[]): WantedStan
       }
     })
   })
+}
+
+/**
+ * `x-failover` needs no grant, so it copies only volumes with which a task has started. The node has checked their owner
+ * then.
+ */
+function withUsedVolumes(tx: ReadTx, primaryId: string, group: VolumeGroup): VolumeGroup {
+  const isUsed = (name: string): boolean =>
+    tx.byIdPrefix('volumeLocation', volumeLocationId(name), Infinity).some(({ nodeId }) => nodeId === primaryId)
+  return { ...group, volumes: group.volumes.filter(isUsed) }
 }
 
 /** The shortest time counts, but a label overrules `x-failover`. */
@@ -83,9 +98,8 @@ function listRequests(tx: ReadTx, services: readonly Service[]): Map<NodeId, { n
     const service = byId.get(serviceId)
     if (!service) continue
     const isOfVolume = (mount: MountSpec): boolean => volumeOfMount(service, mount, slot)?.name === volume
-    for (const { labels = {} } of mountsWithCopies(service.spec.task)
-      .filter(isOfVolume)
-      .map((mount) => ({ ...mount.volume }))) {
+    for (const mount of mountsWithCopies(service.spec.task).filter(isOfVolume)) {
+      const labels = mount.volume?.labels ?? {}
       const source = CopyLabel.every in labels ? 'label' : 'default'
       add(nodeId, name, { volume, everyMs: copyEveryMsOf(labels) ?? Infinity, source })
     }

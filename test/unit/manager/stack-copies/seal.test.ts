@@ -114,6 +114,11 @@ describe('the seal of a stack', () => {
     assert.equal(backupPolicyOf(manager.store.view(), 'copy').offBy, 'seal')
   })
 
+  it('does not inherit x-failover', async () => {
+    const { spec } = await deploy({ labels: { 'skep.failover': 'auto' } })
+    assert.equal(spec.labels['skep.failover'], undefined)
+  })
+
   it("keeps the restored volumes of a cluster when the original's file is deployed", async () => {
     const mounting = (Source: string): ServiceParts => ({ container: { Mounts: [{ Source, Target: '/data' }] } })
     await deploy(mounting('copy_web-{{.Task.Slot}}'))

@@ -181,6 +181,19 @@ describe('x-failover', () => {
     assert.deepEqual([copied(), fenced()], [['data'], ['db']])
   })
 
+  it('leaves a cluster to its own failover', async () => {
+    await deploy('auto', { db: { ...withLabels({}, ['data-{{.Task.Slot}}']), labels: { 'skep.cluster': 'true' } } })
+    assert.deepEqual([copied(), fenced()], [['files'], ['web']])
+  })
+
+  it('copies no volume with which no task has started', async () => {
+    await deploy('auto')
+    swarm.manager.agent.silent.add('n1')
+    await swarm.deploy('extra', inShop('auto', withLabels({}, ['data', 'foreign'])))
+    await standby.pass(40_000)
+    assert.deepEqual(copied(), ['data,files'])
+  })
+
   it('takes the time between copies from a label', async () => {
     await deploy('auto', { web: withLabels({ ...twoCopies, 'skep.copy-every': '5m' }, ['files']) })
     assert.deepEqual([copied(), standby.record.everyMs], [['data,files'], 300_000])
@@ -233,6 +246,14 @@ describe('x-failover', () => {
       [['files'], 'n1', ['files'], ''],
     ])
     assert.ok(placed().every((task) => isFenced(task) && task.status.state === TaskState.running))
+  })
+
+  it('is advised if labels let only a part of the stack fail over', async () => {
+    const empty = swarm.manager.store.fork().view()
+    await deploy(undefined, { db: withFence({ ...twoCopies, 'skep.promote': 'auto' }, '30s') })
+    const view = swarm.manager.store.view()
+    assert.match(describeFailover(empty, view, 'shop').join(), /let db fail over, but web would wait for a lost host/)
+    assert.deepEqual(describeFailover(view, view, 'shop'), [])
   })
 
   it('states its price in the plan once, and what is missing each time', async () => {
