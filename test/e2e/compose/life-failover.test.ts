@@ -32,7 +32,7 @@ describe('the life of a Django shop with x-failover, whose three hosts fail in t
   afterEach(async function () {
     if (this.currentTest?.state !== 'failed') return
     await printLogs(servers.lab, 40)
-    for (const host of servers.hosts) console.log((await host.runSkep(['stack', 'ps', '--no-trunc', 'shop'])).stdout)
+    for (const host of servers.hosts) console.log((await host.trySkep('stack', 'ps', '--no-trunc', 'shop')).stdout)
     console.log(servers.laptop.transcript.join('\n'))
   })
   after(async () => {

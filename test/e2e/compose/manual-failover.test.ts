@@ -5,7 +5,7 @@ import type { VolumeStatusJson } from '#model/data/volume-status.js'
 import { powerCut } from '../../lab/faults.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
-import { converged, joinSwarm, printLogs, initSwarm, startLab } from '../../lab/swarm.js'
+import { converged, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { quickService } from '../../support/sources/lab-forge.js'
 
@@ -21,7 +21,7 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
   before(async () => {
     lab = await startLab(3)
     manager = lab.host(1)
-    await initSwarm(manager, '--availability', 'pause')
+    await manager.skep('swarm', 'init', '--availability', 'pause')
     await joinSwarm(lab.host(2), manager)
     folder = join(lab.folder, 'project')
     mkdirSync(folder)
@@ -33,7 +33,7 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
   })
   after(() => lab?.close())
 
-  function deploy(top: object, ...flags: string[]) {
+  async function deploy(top: object, ...flags: string[]): Promise<string> {
     const services = {
       db: quickService({ image: 'db' }),
       web: quickService({ volumes: ['uploads:/data'] }),
@@ -41,7 +41,9 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
     }
     const file = join(folder, 'compose.yml')
     writeFileSync(file, JSON.stringify({ ...top, services, volumes: { uploads: {}, cache: { 'x-failover': false } } }))
-    return manager.runSkep(['stack', 'deploy', '-c', file, ...flags, 'shop'])
+    const { code, stdout, stderr } = await manager.trySkep('stack', 'deploy', '-c', file, ...flags, 'shop')
+    assert.equal(code, flags.includes('--plan') ? 2 : 0, stdout + stderr)
+    return stdout
   }
 
   const inService = (key: string, line: string) => manager.skep('service', 'exec', `shop_${key}`, 'sh', '-c', line)
@@ -64,13 +66,13 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
   }
 
   it("is turned on without a restart, also for an image's volume", async () => {
-    assert.equal((await deploy({})).code, 0)
+    await deploy({})
     const before = await listTasks()
     for (const key of ['db', 'web']) await inService(key, `echo ${key} >/data/row`)
     await joinSwarm(lab.host(3), manager)
-    const { stdout } = await deploy({ 'x-failover': 'manual' }, '--plan')
+    const stdout = await deploy({ 'x-failover': 'manual' }, '--plan')
     assert.match(stdout, /"skep volume promote shop"[^]*restarts no task[^]*leaves out shop_cache/)
-    assert.equal((await deploy({ 'x-failover': 'manual' })).code, 0)
+    await deploy({ 'x-failover': 'manual' })
     await waitForCopies(volumes)
     assert.deepEqual(await listTasks(), before)
   })
@@ -84,7 +86,7 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
 
   it('is turned off without a restart, and on again by a rollback', async () => {
     const before = await listTasks()
-    assert.equal((await deploy({})).code, 0)
+    await deploy({})
     await waitForCopies([])
     await manager.skep('stack', 'rollback', '--yes', 'shop')
     await waitForCopies(volumes)
@@ -96,7 +98,7 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
     await powerCut(lab, lab.host(2))
     for (const command of ['status', 'doctor']) {
       const advises = async (): Promise<true> => {
-        assert.match((await manager.runSkep([command])).stdout.replaceAll(/\s+/g, ' '), /"skep volume promote shop"/)
+        assert.match((await manager.trySkep(command)).stdout.replaceAll(/\s+/g, ' '), /"skep volume promote shop"/)
         return true
       }
       await eventually(`${command} advises the command`, advises, { timeoutMs: 90_000, everyMs: 1_000 })
