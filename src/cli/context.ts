@@ -35,6 +35,8 @@ export interface Context {
   readonly api: EngineApi
   /** The address of the daemon, for messages. */
   readonly host: string
+  /** For a context over ssh: the daemon of another manager, if `failure` means that the context's host is away. */
+  findStandIn?(failure: unknown): Pick<Context, 'api' | 'host'> | undefined
   /** The global flags. */
   readonly globals: GlobalFlagValues
   /** The flags between a noun and its verb, for a noun that has them. */

@@ -106,6 +106,10 @@ function contextOf(flags: GlobalFlagValues, signals: Signals): Context {
     get host() {
       return getEndpoint().host
     },
+    findStandIn(failure) {
+      const standIn = sshRoute?.findStandIn(failure)
+      return standIn && { api: createEngineApi(standIn, flags.node), host: standIn.host }
+    },
     globals: flags,
     // Opened on first use, because most commands read nothing.
     get stdin() {

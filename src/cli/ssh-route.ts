@@ -1,4 +1,5 @@
 import type { Endpoint } from '#client/config/contexts/endpoint.js'
+import { findLoginError } from '#client/config/contexts/login-error.js'
 import { SshManagers } from '#client/config/contexts/ssh-managers.js'
 import type { Context } from './context.js'
 import { escapeInLines } from './terminal-text.js'
@@ -54,8 +55,20 @@ export class SshRoute {
 
   get endpoint(): Endpoint {
     const { host, managers } = this
-    if (!this.isFree) return { host, tls: undefined, dialSsh: managers.dialOwnHost }
-    return { host, tls: undefined, dial: () => managers.connect(), managers }
+    return this.isFree ? this.anyManager : { host, tls: undefined, dialSsh: managers.dialOwnHost }
+  }
+
+  /** For a command that may turn out to be about a stack. Undefined unless `failure` means that its host is away. */
+  findStandIn(failure: unknown): Endpoint | undefined {
+    const login = findLoginError(failure)
+    if (this.isFree || !login || login.isRefused || this.managers.others.length === 0) return undefined
+    this.managers.passOverOwnHost()
+    return this.anyManager
+  }
+
+  private get anyManager(): Endpoint {
+    const { managers } = this
+    return { host: managers.address, tls: undefined, dial: () => managers.connect(), managers }
   }
 
   /** Call it when the command has ended. It never rejects. */

@@ -30,14 +30,35 @@ export function composeVerb<const T extends FlagTable>({ onStack, ...options }: 
     ...options,
     flags: { ...options.flags, ...dryRunFlag },
     async run(given) {
-      const { context, flags } = given as Invocation<typeof dryRunFlag>
-      const invocation = { ...(given as unknown as Invocation<T>), context: composeContext(context, flags['dry-run']) }
-      if (onStack === 'same') return options.run(invocation)
-      const stack = await findDeployedStack(context, { mayNotKnow: options.startsProject === true })
+      const { context: own, flags } = given as Invocation<typeof dryRunFlag>
+      const invokeIn = (context: Context): Invocation<T> => ({
+        ...(given as unknown as Invocation<T>),
+        context: composeContext(context, flags['dry-run']),
+      })
+      if (onStack === 'same') return options.run(invokeIn(own))
+      const { context, stack } = await findTarget(own, options.startsProject === true)
+      const invocation = invokeIn(context)
       if (!stack) return options.run(invocation)
       return onStack === 'tasks' ? options.run({ ...invocation, stack }) : onStack({ ...invocation, stack })
     },
   })
+}
+
+/** Any manager can act on a stack. A project's containers are on one host, so no other takes its place. */
+async function findTarget(
+  context: Context,
+  mayNotKnow: boolean,
+): Promise<{ context: Context; stack: DeployedStack | undefined }> {
+  try {
+    return { context, stack: await findDeployedStack(context, { mayNotKnow }) }
+  } catch (thrown) {
+    const standIn = context.findStandIn?.(thrown)
+    if (!standIn) throw thrown
+    const other = Object.create(context, { api: { value: standIn.api }, host: { value: standIn.host } }) as Context
+    const stack = await findDeployedStack(other)
+    if (!stack) throw thrown
+    return { context: other, stack }
+  }
 }
 
 /** The context with the variables `COMPOSE_…` of the project's `.env`, and an API that does what the flags allow. */

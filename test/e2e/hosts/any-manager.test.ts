@@ -105,6 +105,17 @@ describe('a context over ssh whose host fails', function () {
     assert.equal(countLogins('h2'), logins)
   })
 
+  it('takes skep compose to another manager for a stack, and never for a project', async () => {
+    const file = join(lab.folder, 'compose.yml')
+    const placed = 'deploy: {placement: {constraints: [node.hostname==h3]}}'
+    writeFileSync(file, `services:\n  app: {image: busybox, init: true, command: sleep 1d, ${placed}}\n`)
+    await lab.host(2).skep('stack', 'deploy', '--resolve-image=never', '-c', file, 'shop')
+    await converged(lab.host(2), 'shop_app', 1)
+    assert.match(await laptop(0, 'compose', '-p', 'shop', 'exec', '-T', 'app', 'echo', 'honey'), /^honey$/m)
+    assert.match(await laptop(1, 'compose', '-p', 'other', '-f', file, 'up', '-d'), /host1.*timed out/)
+    assert.doesNotMatch(await lab.host(2).skep('ps', '-a'), /other/)
+  })
+
   it('refuses an unknown and a changed host key without a question, and names the remedy', async () => {
     ssh.knowWrongKey('stranger2')
     changeKnown({ managers: ['ssh://stranger2', 'ssh://stranger3', 'ssh://host1'] })

@@ -89,6 +89,15 @@ export class SshManagers implements ManagerChoice {
     return this.dialer.doubt() && this.swarm !== undefined
   }
 
+  /** The context's host has just failed, so the search tries it last. */
+  passOverOwnHost(): void {
+    const { swarm, others } = this
+    if (!swarm) return
+    this.address = others[0] ?? this.address
+    this.save({ ...swarm, managers: others, failedAtMs: this.deps.clock.nowMs() })
+    this.hasOwnHostFailed = false
+  }
+
   /** Learns the managers again, after a command has changed them. A failure leaves what is known. */
   async refresh(): Promise<void> {
     await this.learnAt(this.address).catch(() => undefined)
