@@ -164,7 +164,9 @@ describe('a swarm of 50 services that is backed up under load and restored on ne
     await followAdvice(worker, finding, 'node-faults.ts: swarm join', { fill: { MANAGER: manager.ipv4 } })
     assert.equal(await execIn(manager, 'unsaved', 'cat /data/file'), 'unsaved')
     const isNamed = async (): Promise<boolean> =>
-      /has dropped any writes .* kept aside in the volume pgdata\.old-\w+/.test((await manager.trySkep('doctor')).stdout)
+      /has dropped any writes .* kept aside in the volume pgdata\.old-\w+/.test(
+        (await manager.trySkep('doctor')).stdout,
+      )
     await eventually('doctor names the old data', isNamed, slowly)
     await followAdvice(manager, await waitForFinding(manager, /h1 is down\./), 'node-faults.ts: node rm')
     await waitForNoFinding(manager, /h\d is down\./)
