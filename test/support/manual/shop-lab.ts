@@ -21,9 +21,9 @@ export class ShopLab implements AsyncDisposable {
   readonly clone: string
   private readonly home: string
   private readonly s3Address: string
-  private readonly names = new NameServer((name) => (name === domain ? [this.server.ipv4] : []))
-  /** The host at which the domain points. */
-  private server: LabHost
+  private readonly names = new NameServer((name) => (name === domain ? this.addresses : []))
+  /** The addresses at which the domain points. */
+  private addresses: string[] = []
   private pebble: Pebble | undefined
   private ssh: Disposable | undefined
 
@@ -31,7 +31,6 @@ export class ShopLab implements AsyncDisposable {
     this.clone = join(pages.root, 'home/skep')
     this.home = join(pages.lab.outside.folder, 'home')
     this.s3Address = `${pages.lab.outside.ipv4}:9000`
-    this.server = pages.lab.host(1)
   }
 
   /** The daemons pull through `mirrorProxy`, if that address is given. */
@@ -50,9 +49,14 @@ export class ShopLab implements AsyncDisposable {
       ...lab.hosts.map((host) => host.startDaemon(mirrorFlags(lab, mirrorProxy))),
     ])
     this.ssh = await pages.serveSsh(sshd)
-    this.pointDomainAt(this.server)
+    this.pointDomainAt(lab.host(1))
     const acmeFlags = joinWords(this.pebble.swarmFlags)
     pages.adaptCommand = (command) => this.adaptCommand(command, acmeFlags)
+  }
+
+  pointDomainAt(...hosts: LabHost[]): void {
+    this.addresses = hosts.map(({ ipv4 }) => ipv4)
+    this.pages.setLaptopNames(...this.addresses.map((address) => `${address} ${domain}`))
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -70,17 +74,12 @@ export class ShopLab implements AsyncDisposable {
       return `sed -i 's/^DOMAIN=.*/DOMAIN=${domain}/' .env`
     }
     if (command.startsWith('skep swarm init --from')) {
-      await powerCut(lab, this.server)
+      await powerCut(lab, lab.host(1))
       this.pointDomainAt(lab.host(2))
     }
     return command
       .replace('swarm init ssh:', `swarm init ${acmeFlags} ssh:`)
       .replace('https://s3.example.com', `http://${this.s3Address}`)
-  }
-
-  private pointDomainAt(host: LabHost): void {
-    this.server = host
-    this.pages.setLaptopNames(`${host.ipv4} ${domain}`)
   }
 
   private async serveImages(): Promise<void> {
