@@ -20,7 +20,7 @@ const repeatable = [
   /^skep (service )?exec (\S+ (cat|wget|nslookup) |(?!.*\b(insert|create)\b).*\bselect )/i,
 ]
 
-const newCopyId = /^(?:Backed up \S+ as|Took a snapshot .* --at) (\w+)/m
+const newCopyId = /(?:^Backed up \S+ as|^Took a snapshot .* --at|Open them .* --at) ([\w-]+)/m
 
 /** How long a command is repeated. Whoever writes a page can set less, to see its mismatches sooner. */
 const settleTimeoutMs = Number(process.env['PAGE_WAIT_SECONDS'] ?? 120) * 1000
@@ -130,7 +130,7 @@ export class PageLab {
   private async run({ host, command, output }: PageCommand, directory: string): Promise<CommandResult> {
     const typed = this.withLabPaths(command)
       .replace(/SWMTKN-\S+ \S+/, this.joinArguments)
-      .replaceAll(/\b[a-f0-9]{12}\b/g, (id) => this.copyIds.get(id) ?? id)
+      .replaceAll(/\b([a-f0-9]{12}|old-[a-f0-9]{8})\b/g, (id) => this.copyIds.get(id) ?? id)
     const { code, stdout } = await (host === 0
       ? this.runOnLaptop(directory, typed)
       : runInPageShell(this.lab.host(host), directory, typed))
