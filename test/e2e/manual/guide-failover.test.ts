@@ -32,7 +32,9 @@ describe('the shop, taken to three hosts of which one loses power', function () 
       // Otherwise a copy might come between the last order and the power cut.
       ': no copy leaves host1 any more': () => {
         const rule = `ip saddr { ${lab.host(2).ipv4}, ${lab.host(3).ipv4} } meta l4proto tcp drop`
-        return first.runOk('nft', [`table ip cut { chain in { type filter hook prerouting priority -400; ${rule}; }; }`])
+        return first.runOk('nft', [
+          `table ip cut { chain in { type filter hook prerouting priority -400; ${rule}; }; }`,
+        ])
       },
       ': switch host1 off': async () => {
         first.cutOff()
