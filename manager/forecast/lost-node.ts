@@ -74,6 +74,16 @@ export function listReplicasByNode(view: ReadTx, services: readonly Service[]): 
   return byNode
 }
 
+/** The tasks that wait for the node with their volumes. After a failover, they compete for the room of the standby node. */
+export function listWaitingTasks(view: ReadTx, nodeId: string): Task[] {
+  const homes = new VolumeHomes(view)
+  const records = view.list('volumeLocation').filter((record) => record.nodeId === nodeId)
+  return [...new Set(records.map(({ serviceId }) => serviceId))]
+    .flatMap((id) => view.tasksByService(id))
+    .filter((task) => isWanted(task) && task.nodeId === '' && task.status.state === TaskState.pending)
+    .filter((task) => homes.requiredBy(task).some((home) => home.nodeId === nodeId))
+}
+
 /**
  * Writes what the dispatcher and the orchestrator would, until the fences have run out. With `paths`, the bound paths are
  * judged anew, as the scheduler has it done before it places a task.

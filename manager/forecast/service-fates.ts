@@ -14,7 +14,7 @@ import { isWanted, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { explainRefusal, findLostImage } from './causes.js'
 import { failOver, type Promotion, type VolumeCause, type VolumeFates } from './failovers.js'
-import { isUp, keepsQuorum, loseNode, type LostReplica, type Replica } from './lost-node.js'
+import { isUp, keepsQuorum, listWaitingTasks, loseNode, type LostReplica, type Replica } from './lost-node.js'
 import { backAfterMs } from './times.js'
 import type { Trial, TrialPlacer } from './trial-placer.js'
 import { outageMinMs } from '../data/moves/failover-loop.js'
@@ -66,7 +66,7 @@ export function* foreseeLoss(swarm: Swarm, node: Node, replicas: readonly Replic
   yield
   const promoted = scratchOf(down, nowMs)
   const volumes = yield* failOver(promoted, node.id, nowMs)
-  const tasks = lost.flatMap(({ next }) => next ?? [])
+  const tasks = [...lost.flatMap(({ next }) => next ?? []), ...listWaitingTasks(view, node.id)]
   const trials = yield* placer.tryOut(node.id, { down, promoted }, tasks, (trial) => {
     const homes = new VolumeHomes(trial.tx)
     const fates = lost.map((replica) => judgeReplica(swarm, node, replica, { trial, homes, volumes }))

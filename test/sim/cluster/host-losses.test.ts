@@ -5,7 +5,8 @@ const firstSeed = Number(process.env['LOSS_FIRST_SEED'] ?? 1)
 const seedCount = Number(process.env['LOSS_SEEDS'] ?? 4)
 
 describe('the forecast of a simulated swarm', () => {
-  for (let seed = firstSeed; seed < firstSeed + seedCount; seed++)
+  // In seed 11, a task that has waited takes the room of another after their failover.
+  for (const seed of new Set([...Array.from({ length: seedCount }, (_, at) => firstSeed + at), 11]))
     it(`seed ${seed}: says of each host what happens when it loses power`, () => checkForecast(seed)).timeout(
       lifeTimeoutMs,
     )

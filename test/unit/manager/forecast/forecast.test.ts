@@ -145,6 +145,18 @@ describe('the forecast of the loss of a host', () => {
       assert.match(swarm.say(stack, 'n1'), /^may be down until you act.*web may stay down/)
   })
 
+  it('counts a task that has no room beside its volume, and would get some by the failover', async () => {
+    await swarm.add('blog_db', { on: 'n1', container: failingOver('blog_rows') })
+    await swarm.copy('blog_rows', 'n1', 'n2')
+    await addDatabase('shop', gigabytes(5))
+    await swarm.manager.updateSpec('blog_db', (spec) => ({
+      ...spec,
+      task: { ...spec.task, resources: swarm.manager.service('shop_db').spec.task.resources },
+    }))
+    await swarm.manager.pass(3_000, 1_000)
+    assert.match(swarm.say('shop', 'n1'), /^may be down until you act/)
+  })
+
   it('counts constraints, host ports, limits of replicas and restart policies', async () => {
     const port = { TargetPort: 80, PublishedPort: 80, PublishMode: 'host' }
     await swarm.add('pinned_web', { task: { Placement: { Constraints: ['node.hostname==n1'] } } })
