@@ -20,7 +20,7 @@ const port = 15432
 const volume = 'shop_data'
 /** Each step of pgbench's scale adds 15 MB. */
 const usualSteps = 134
-const usualWindowMs = 40_000
+const usualWindowMs = 30_000
 const warmUpMs = 10_000
 const patiently = { timeoutMs: 600_000 }
 
@@ -49,6 +49,7 @@ export async function benchCopyCost(context: BenchContext, daemon: string): Prom
       const copy = await awaitNextCopy(host, volume)
       const { Every: every, LastFreezeSeconds: freeze } = copy.status
       context.say(`copy-cost: frozen for ${freeze} s, safe after ${copy.seenAtMs - copy.momentMs} ms, every ${every}`)
+      context.say(`copy-cost: each second: ${load.describeNews()}`)
       return copy
     }
     // The first two rounds copy everything, and the third sets the pace.
@@ -57,12 +58,16 @@ export async function benchCopyCost(context: BenchContext, daemon: string): Prom
     const copies = [await awaitCopy()]
     const [first] = copies as [SeenCopy]
     let last = first
-    while (copies.length < 3 || last.seenAtMs - first.seenAtMs < windowMs) copies.push((last = await awaitCopy()))
-    const rate = load.rateBetween(first.seenAtMs, last.seenAtMs)
-    context.say(`copy-cost: each second: ${load.describe()}`)
+    // A period pays for the round at its start.
+    while (copies.length < 3 || last.momentMs - first.momentMs < windowMs) {
+      const { momentMs } = last
+      copies.push((last = await awaitCopy()))
+      context.say(`copy-cost: ${Math.round(load.rateBetween(momentMs, last.momentMs))} a second in that period`)
+    }
+    const rate = load.rateBetween(first.momentMs, last.momentMs)
     const about = { bench: 'copy-cost', subject: `PostgreSQL with ${steps * 15} MB` }
     const freezesMs = copies.map(({ status }) => 1000 * (status.LastFreezeSeconds ?? 0))
-    const periodMs = (last.seenAtMs - first.seenAtMs) / (copies.length - 1)
+    const periodMs = (last.momentMs - first.momentMs) / (copies.length - 1)
     return [
       { ...about, figure: 'transactions without copies', unit: '1/s', skep: rounded(without) },
       { ...about, figure: 'transactions with copies', unit: '1/s', skep: rounded(rate) },
@@ -106,6 +111,7 @@ async function deploy(lab: Lab, hasCopies: boolean): Promise<void> {
 class FullLoad implements AsyncDisposable {
   /** The rate in the second that ended at that time. */
   private readonly seconds: { atMs: number; rate: number }[] = []
+  private described = 0
   private readonly child
   private readonly closed: Promise<unknown>
 
@@ -125,8 +131,11 @@ class FullLoad implements AsyncDisposable {
     return seconds.reduce((sum, { rate }) => sum + rate, 0) / seconds.length
   }
 
-  describe(): string {
-    return this.seconds.map(({ rate }) => Math.round(rate)).join(' ')
+  /** The rates since the last call. */
+  describeNews(): string {
+    const news = this.seconds.slice(this.described)
+    this.described = this.seconds.length
+    return news.map(({ rate }) => Math.round(rate)).join(' ')
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

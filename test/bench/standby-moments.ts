@@ -20,8 +20,11 @@ export async function awaitNextCopy(host: LabHost, volume: string): Promise<Seen
   const before = (await readStandby(host, volume))?.LastTime
   const findNext = async (): Promise<SeenCopy | undefined> => {
     const status = await readStandby(host, volume)
-    if (status?.LastTime === undefined || status.LastTime === before) return undefined
-    return { momentMs: Date.parse(status.LastTime), seenAtMs: Date.now(), status }
+    const hasFailed = status?.Target !== undefined && status.Error !== undefined
+    if (!status || (status.LastTime === before && !hasFailed)) return undefined
+    return { momentMs: Date.parse(status.LastTime ?? ''), seenAtMs: Date.now(), status }
   }
-  return eventually(`the next standby copy of ${volume}`, findNext, { timeoutMs: 900_000, everyMs: 250 })
+  const copy = await eventually(`the next standby copy of ${volume}`, findNext, { timeoutMs: 600_000, everyMs: 250 })
+  if (copy.status.Error !== undefined) throw new Error(`a round has failed: ${copy.status.Error}`)
+  return copy
 }

@@ -7,9 +7,11 @@ type Paced = Pick<VolumeStandby, 'everyMs' | 'isPaced' | 'last'>
 /** The promise is a tenth. The rest is for rounds that cost more than the one before. */
 const costShareMax = 0.08
 /** While a round reads and writes beside them, tasks lose about this share of their speed. */
-const slowdown = 0.5
+const slowdown = 0.75
 /** Any round may take so long, mostly to wait for messages and disks. */
-const idleMs = 1_500
+const idleMs = 2_000
+/** A longer period gives the next round more to copy, so its cost may grow by this factor. */
+const growthMax = 3
 
 /** `earlier` is undefined for the first round to a node, which copies everything, and says nothing about later ones. */
 export function paceAfter(
@@ -22,12 +24,12 @@ export function paceAfter(
 }
 
 /**
- * The least time from the start of a round to the start of the next. A single costly round does not count, such as the
+ * The least time from the start of a round to the start of the next. A single costly round counts little, such as the
  * one that fills the second generation, or the daily full comparison.
  */
 export function plannedPeriodMsOf({ everyMs, isPaced, last }: Paced): number {
   const [lastMs = 0, ...earlierMs] = (isPaced && last?.pace?.costsMs.toReversed()) || []
-  const affordableMs = Math.min(lastMs, Math.max(0, ...earlierMs)) / costShareMax
+  const affordableMs = Math.min(lastMs, growthMax * Math.max(0, ...earlierMs)) / costShareMax
   return Math.max(everyMs, Math.min(copyEveryMaxMs, toWholeSeconds(affordableMs)))
 }
 

@@ -37,6 +37,8 @@ export const plan: readonly PlannedBench[] = [
     title: 'the shop',
     note: '[The shop](../../examples/shop/README.md) has a new visitor every 20 ms. `skep deploy` ends after watching the new version for 5 s; `docker compose up -d --build` does not watch.',
   },
+  { name: 'power-cut', args: ['--scale', '0.67'], seconds: 240 },
+  { name: 'copy-cost', args: [], seconds: 300 },
   { name: 'size', args: [], seconds: 240 },
   {
     name: 'task-list',

@@ -1,5 +1,6 @@
 import { formatTable, type Row } from '../../../scripts/markdown-table.js'
 import { compare, type Comparison } from '../report.js'
+import { failoverBenches, renderFailover } from './failover.js'
 import { formatFactor, formatList, formatValue, isWorse, joinBlocks, titleOf } from './markdown.js'
 import { listOrchestratorLosses, renderOrchestrators, renderReadmeTable } from './orchestrators.js'
 import type { PageRun } from './page-run.js'
@@ -7,7 +8,7 @@ import { plan, type PlannedBench } from './plan.js'
 import { renderSizes } from './sizes.js'
 
 /** These benches have a section each. The figures of all others are sorted by who is ahead. */
-const withOwnSection = ['peers', 'size']
+const withOwnSection = ['peers', 'size', ...failoverBenches]
 const readmePart =
   /(?<=^<!-- `npm run bench -- --page` writes from here\. -->\n).*?(?=^<!-- It writes up to here\. -->$)/ms
 
@@ -40,6 +41,7 @@ export function renderPage(run: PageRun): string {
     tableOf(['', 'skep', 'other', "the other's lead"], rows.behind),
     lossesAbove.length > 0 ? `In the first table, skep needs more for:\n\n${formatList(lossesAbove)}` : '',
     renderSizes(run.results['size']?.figures ?? []),
+    renderFailover(failoverBenches.flatMap((name) => run.results[name]?.figures ?? [])),
     renderMethod(run),
   )
   return `${page}\n`

@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { isAlive } from '../../lab/lab-paths.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
 import { eventually } from '../../support/eventually.js'
@@ -36,6 +37,24 @@ describe('a worker that is cut off', function () {
       '--health-start-period=1m',
     ]
     await create('members', ['--dns-starting-tasks', ...check], 'sleep 1d')
+  })
+
+  it('kills a fenced task while its daemon is frozen, and starts it again afterwards', async () => {
+    await create('fenced', ['--stop-on-disconnect', '1s', '--stop-grace-period', '1s'], 'sleep 1d')
+    const pid = Number(await worker.docker('inspect', '-f', '{{.State.Pid}}', await containerOf('fenced')))
+    assert.ok(isAlive(pid))
+    worker.freeze()
+    try {
+      await eventually('it is killed', () => !isAlive(pid), { timeoutMs: 60_000 })
+    } finally {
+      worker.thaw()
+    }
+    const listPids = async (): Promise<string> =>
+      worker.docker('inspect', '-f', '{{.State.Pid}}', await containerOf('fenced'))
+    await eventually('another one runs', async () => ![0, pid].includes(Number(await listPids())), {
+      timeoutMs: 60_000,
+    })
+    await manager.skep('service', 'rm', 'fenced')
   })
 
   it('restarts what crashes, stops what asks for it, keeps what ran on, and opens no volume twice when it returns', async () => {

@@ -44,6 +44,13 @@ export const losses: Readonly<Record<string, Trouble>> = {
     isolate(cluster, primary.role === 'worker' ? [primary, leader] : [primary]),
   'its daemon is frozen': ({ cluster, primary }) => freezeDaemon(cluster, primary, 120_000),
   'its daemon has crashed': ({ primary }) => primary.crashForGood(),
+  'its host is cut off soon after a restart of its daemon': async ({ cluster, primary }) => {
+    void primary.stopDaemon()
+    await cluster.until('the end of the daemon', 30_000, () => !primary.process)
+    primary.start()
+    await cluster.run(10_000)
+    isolate(cluster, [primary])
+  },
   'its daemon keeps crashing behind a partition': ({ cluster, primary }) => {
     isolate(cluster, [primary])
     for (let atMs = 0; atMs < 60_000; atMs += 7_000) cluster.clock.setTimer(atMs, () => primary.kill())

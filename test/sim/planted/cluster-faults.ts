@@ -5,11 +5,13 @@ import { ManagerContact } from '#agent/manager-contact.js'
 import { Reporter } from '#agent/reporter.js'
 import { Session } from '#agent/session.js'
 import { StartGate } from '#agent/start-gate.js'
+import { TaskLeases } from '#agent/task-leases.js'
 import { TaskManager } from '#agent/task-manager.js'
 import { must } from '#base/assert.js'
 import { nullLogger } from '#base/log.js'
 import { Allocations } from '#manager/allocator/allocations.js'
 import { PortSpace } from '#manager/allocator/ports.js'
+import { LeaseGrants } from '#manager/dispatcher/lease-grants.js'
 import { ReleasedAddresses } from '#manager/allocator/released-addresses.js'
 import { VniPool } from '#manager/allocator/vni.js'
 import { VolumeHomes } from '#manager/data/rules/volume-homes.js'
@@ -53,6 +55,8 @@ import {
   returnsWithVolume,
   stopsOnDisconnect,
 } from '../cluster/cut-off-node.js'
+import { SimEngine } from '../cluster/engine.js'
+import { failsOver, losses } from '../cluster/fenced-failover.js'
 import type { Feature } from '../cluster/features.js'
 import { fillsNode } from '../cluster/full-node.js'
 import { survivesLeaderAtEveryStep } from '../cluster/interrupted-rollouts.js'
@@ -416,6 +420,21 @@ export const clusterFaults: readonly PlantedFault[] = [
     name: 'a node that is cut off does not stop a task that asks for it',
     plant: () => replaceMethod(ManagerContact.prototype, 'whenCutOffFor', () => () => new Promise(() => undefined)),
     check: stopsOnDisconnect,
+  },
+  {
+    name: 'a lease ends only while its daemon works',
+    plant: () => replaceMethod(SimEngine.prototype, 'kill', nothing),
+    check: () => failsOver(2, must(losses['its daemon is frozen'], 'it is listed')),
+  },
+  {
+    name: 'the leader does not wait for the end of a lease',
+    plant: () => replaceMethod(LeaseGrants.prototype, 'silentForMs', () => () => 60_000),
+    check: () => failsOver(2, must(losses['its host is cut off'], 'it is listed')),
+  },
+  {
+    name: 'a restarted daemon keeps the long leases of its goodbye',
+    plant: () => replaceMethod(TaskLeases.prototype, 'takeBackGoodbye', nothing),
+    check: () => failsOver(2, must(losses['its host is cut off soon after a restart of its daemon'], 'it is listed')),
   },
   {
     name: 'a restarted daemon forgets since when it is cut off',

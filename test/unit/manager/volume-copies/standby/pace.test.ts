@@ -23,8 +23,8 @@ describe('the period of standby copies after some rounds', () => {
   })
 
   it('pays for each round that is costly again, unless a label gives it', () => {
-    assert.deepEqual(figuresAfter([costly, costly, costly]), [63_000, 69_000])
-    assert.deepEqual(figuresAfter([cheap, costly, cheap, costly]), [63_000, 69_000])
+    assert.deepEqual(figuresAfter([costly, costly, costly]), [77_000, 83_000])
+    assert.deepEqual(figuresAfter([cheap, costly, cheap, costly]), [77_000, 83_000])
     assert.deepEqual(figuresAfter([costly, costly, costly], false), [15_000, 21_000])
   })
 })
