@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # `npm run bench`: installs missing programs, then measures and prints a table and JSON (also in .cache/bench.json).
 #   npm run bench                                       every bench
-#   npm run bench -- --page                             writes docs/reference/performance.md and the README's table, in half an hour
+#   npm run bench -- --page                             writes docs/reference/performance.md and the README's table, in 40 minutes
 #   npm run bench -- --render .cache/bench-page.json    writes both again from the figures of that run
 #   npm run bench -- run service memory network raft    only these
 #   npm run bench -- peers --peer docker --peer nomad --peer kubernetes    30 replicas on one host, beside other orchestrators
@@ -13,7 +13,7 @@
 #   npm run bench -- dead-host                          from a pulled cable until the lost replica runs again
 #   npm run bench -- failover                           writes to db:5432 after the primary's host dies, beside a client that asks all members
 #   npm run bench -- power-cut                          the shop with x-failover: the time without orders, and the orders that are lost
-#   npm run bench -- copy-cost                          the rate of 2 GB of PostgreSQL with and without standby copies
+#   npm run bench -- copy-cost                          what standby copies cost 2 GB of PostgreSQL under full load
 #   npm run bench -- new-primary --peer 0.5.0           skep's share of a failover: from a new primary's check until clients reach it
 #   npm run bench -- swarm-pull                         an image from a registry to five nodes
 #   npm run bench -- rollout --peer docker              from a build to running on three nodes, beside Docker with a registry

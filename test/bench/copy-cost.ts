@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as wait } from 'node:timers/promises'
 import { must } from '#base/assert.js'
+import { parseDurationMs } from '#base/values.js'
 import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { joinSwarm } from '../lab/swarm.js'
@@ -14,14 +15,16 @@ import type { BenchContext } from './bench.js'
 import { emptyWriteCache } from './measured-engine.js'
 import type { Figure } from './report.js'
 import { awaitNextCopy, type SeenCopy } from './standby-moments.js'
-import { rounded } from './statistics.js'
+import { rounded, summarise } from './statistics.js'
 
 const port = 15432
 const volume = 'shop_data'
 /** Each step of pgbench's scale adds 15 MB. */
 const usualSteps = 134
-const usualWindowMs = 30_000
-const warmUpMs = 10_000
+/** These copy everything. */
+const firstRounds = 2
+const measuredRounds = 3
+const aftermathMs = 2_000
 const patiently = { timeoutMs: 600_000 }
 
 const composeFile = (hasCopies: boolean): string => `x-failover: ${hasCopies}
@@ -31,48 +34,44 @@ volumes: {data: {}}
 `
 
 /**
- * The rate of pgbench on 2 GB of PostgreSQL, first without standby copies, and then over whole periods of those of
- * `x-failover`. Both hosts share this machine's CPUs and disk, so the standby node's work counts too.
+ * What the standby copies of `x-failover` cost pgbench on 2 GB of PostgreSQL: the transactions that are missing around
+ * each round, as a share of the period that follows it. Two runs with and without copies would differ by more than that,
+ * because of vacuums and checkpoints. Both hosts share this machine's CPUs and disk, so the standby's work counts too.
  */
 export async function benchCopyCost(context: BenchContext, daemon: string): Promise<Figure[]> {
   const steps = Math.ceil(usualSteps * context.scale)
-  const windowMs = Math.max(10_000, usualWindowMs * context.scale)
   const lab = await Lab.create({ hosts: 2, daemon: [daemon] })
   try {
     const host = await startDatabase(lab, steps)
     await using load = new FullLoad(lab.outside, host)
-    await wait(warmUpMs + windowMs)
-    const without = load.rateBetween(Date.now() - windowMs, Date.now())
-    context.say(`copy-cost: ${Math.round(without)} transactions a second without copies`)
     await deploy(lab, true)
-    const awaitCopy = async (): Promise<SeenCopy> => {
+    const all: SeenCopy[] = []
+    while (all.length < firstRounds + measuredRounds) {
       const copy = await awaitNextCopy(host, volume)
       const { Every: every, LastFreezeSeconds: freeze } = copy.status
       context.say(`copy-cost: frozen for ${freeze} s, safe after ${copy.seenAtMs - copy.momentMs} ms, every ${every}`)
-      context.say(`copy-cost: each second: ${load.describeNews()}`)
-      return copy
+      all.push(copy)
     }
-    // The first two rounds copy everything, and the third sets the pace.
-    await awaitCopy()
-    await awaitCopy()
-    const copies = [await awaitCopy()]
-    const [first] = copies as [SeenCopy]
-    let last = first
-    // A period pays for the round at its start.
-    while (copies.length < 3 || last.momentMs - first.momentMs < windowMs) {
-      const { momentMs } = last
-      copies.push((last = await awaitCopy()))
-      context.say(`copy-cost: ${Math.round(load.rateBetween(momentMs, last.momentMs))} a second in that period`)
-    }
-    const rate = load.rateBetween(first.momentMs, last.momentMs)
-    const about = { bench: 'copy-cost', subject: `PostgreSQL with ${steps * 15} MB` }
+    await wait(aftermathMs)
+    const copies = all.slice(firstRounds)
+    // A round begins before its moment, by less than it takes afterwards.
+    const rounds = copies.map(({ momentMs, seenAtMs }) => ({
+      fromMs: 2 * momentMs - seenAtMs,
+      toMs: seenAtMs + aftermathMs,
+    }))
+    const atRest = rounds.flatMap(({ toMs }, at) => load.ratesBetween(toMs, rounds[at + 1]?.fromMs ?? 0))
+    const usual = summarise(atRest).median
+    const lostMs = rounds
+      .flatMap(({ fromMs, toMs }) => load.ratesBetween(fromMs, toMs))
+      .reduce((sum, rate) => sum + 1000 * (1 - rate / usual), 0)
+    const periodsMs = copies.map(({ status }) => parseDurationMs(status.Every) ?? Number.NaN)
+    const share = lostMs / periodsMs.reduce((sum, ms) => sum + ms)
     const freezesMs = copies.map(({ status }) => 1000 * (status.LastFreezeSeconds ?? 0))
-    const periodMs = (last.momentMs - first.momentMs) / (copies.length - 1)
+    const about = { bench: 'copy-cost', subject: `PostgreSQL with ${steps * 15} MB` }
     return [
-      { ...about, figure: 'transactions without copies', unit: '1/s', skep: rounded(without) },
-      { ...about, figure: 'transactions with copies', unit: '1/s', skep: rounded(rate) },
-      { ...about, figure: 'cost of the copies (goal: 10%)', unit: '%', skep: rounded(100 * (1 - rate / without)) },
-      { ...about, figure: 'time between copies', unit: 'ms', skep: rounded(periodMs) },
+      { ...about, figure: 'transactions between copies', unit: '1/s', skep: rounded(usual) },
+      { ...about, figure: 'cost of the copies (goal: 10%)', unit: '%', skep: rounded(100 * share) },
+      { ...about, figure: 'period after the fifth copy', unit: 'ms', skep: periodsMs.at(-1) ?? Number.NaN },
       { ...about, figure: 'longest freeze', unit: 'ms', skep: rounded(Math.max(...freezesMs)) },
     ]
   } finally {
@@ -111,7 +110,6 @@ async function deploy(lab: Lab, hasCopies: boolean): Promise<void> {
 class FullLoad implements AsyncDisposable {
   /** The rate in the second that ended at that time. */
   private readonly seconds: { atMs: number; rate: number }[] = []
-  private described = 0
   private readonly child
   private readonly closed: Promise<unknown>
 
@@ -126,16 +124,8 @@ class FullLoad implements AsyncDisposable {
     })
   }
 
-  rateBetween(fromMs: number, toMs: number): number {
-    const seconds = this.seconds.filter(({ atMs }) => atMs > fromMs && atMs <= toMs)
-    return seconds.reduce((sum, { rate }) => sum + rate, 0) / seconds.length
-  }
-
-  /** The rates since the last call. */
-  describeNews(): string {
-    const news = this.seconds.slice(this.described)
-    this.described = this.seconds.length
-    return news.map(({ rate }) => Math.round(rate)).join(' ')
+  ratesBetween(fromMs: number, toMs: number): number[] {
+    return this.seconds.flatMap(({ atMs, rate }) => (atMs > fromMs && atMs <= toMs ? rate : []))
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

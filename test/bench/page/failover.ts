@@ -10,7 +10,7 @@ export function renderFailover(figures: readonly Figure[]): string {
   return joinBlocks(
     '## Failover',
     "The shop runs with `x-failover: true` on three managers, and gets an order every 200 ms. Its database's host loses power shortly before the next copy. " +
-      "PostgreSQL serves four clients of pgbench that never rest, over whole periods of the copies. The hosts share one ext4 disk and the CPUs, so the standby's work counts too.",
+      "PostgreSQL serves four clients of pgbench that never rest. The cost is the transactions that are missing around the third to fifth copy, as a share of the periods that follow them. A longer period leaves more to copy, so it may grow further. The hosts share one ext4 disk and the CPUs, so the standby's work counts too.",
     formatTable(
       ['', 'skep'],
       figures.map(({ subject, figure, unit, skep }) => [`${subject}, ${figure}`, formatValue(skep, unit)]),

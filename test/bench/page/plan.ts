@@ -19,7 +19,7 @@ const besideDocker = (scale: number, ...args: string[]): Pick<PlannedBench, 'arg
   peer: 'Docker',
 })
 
-/** In the order of the run and of the page. Together they take about half an hour. */
+/** In the order of the run and of the page. Together they take about 40 minutes. */
 export const plan: readonly PlannedBench[] = [
   { name: 'peers', args: ['--peer', 'docker', '--peer', 'nomad', '--peer', 'kubernetes'], seconds: 750 },
   {

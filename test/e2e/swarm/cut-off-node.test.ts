@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { isAlive } from '../../lab/lab-paths.js'
+import { containerProcesses } from '../../lab/faults.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
 import { eventually } from '../../support/eventually.js'
@@ -42,10 +42,10 @@ describe('a worker that is cut off', function () {
   it('kills a fenced task while its daemon is frozen, and starts it again afterwards', async () => {
     await create('fenced', ['--stop-on-disconnect', '1s', '--stop-grace-period', '1s'], 'sleep 1d')
     const pid = Number(await worker.docker('inspect', '-f', '{{.State.Pid}}', await containerOf('fenced')))
-    assert.ok(isAlive(pid))
+    assert.ok(containerProcesses(lab, worker).includes(pid))
     worker.freeze()
     try {
-      await eventually('it is killed', () => !isAlive(pid), { timeoutMs: 60_000 })
+      await eventually('it is killed', () => !containerProcesses(lab, worker).includes(pid), { timeoutMs: 60_000 })
     } finally {
       worker.thaw()
     }

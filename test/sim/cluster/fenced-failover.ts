@@ -181,7 +181,7 @@ export function hasOneWriterInChaos(seed: number): Promise<void> {
         () => victim.crashForGood(),
         () => victim.stopDaemon().catch(() => undefined),
       ]
-      void cluster.pick(troubles)?.()
+      void Promise.resolve(cluster.pick(troubles)?.())
       // Most pauses end near the end of a lease.
       await cluster.run(rng.below(2) === 0 ? rng.below(60_000) : 20_000 + rng.below(16_000), () => hasRivals(cluster))
       assert.ok(!hasRivals(cluster), `seed ${seed}: two databases run\n${cluster.log.tail(60)}`)
