@@ -2,10 +2,10 @@ import type { IdSource } from '#base/id.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
 import { deepEqual } from '#model/schema/equality.js'
-import { NodeState, nodeName } from '#model/node.js'
+import { NodeState, nodeName, type Node } from '#model/node.js'
 import { chooseStandby, mayStay, type WantedStandby } from './plan.js'
+import { couldTakeOver } from './takeover.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-import { findPathProblem } from '../../data/moves/groups.js'
 
 /* The changes of records that need no node. */
 
@@ -92,18 +92,22 @@ function decideTarget(
   if (wanted.problem !== '') return { ...none, error: wanted.problem }
   const primary = tx.get('node', record.primaryId)
   if (primary?.status.state !== NodeState.ready) return {}
-  // A node with the last good copy needs only the changes.
-  const usable = [record.targetId, record.last?.nodeId ?? '']
+  // A node with the last good copy needs only the changes, so it takes over from one that still gets its first copy.
+  const usable = [...new Set([record.last?.nodeId ?? '', record.targetId])]
     .map((id) => tx.get('node', id))
     .filter((node) => mayStay(tx, wanted, node))
   const isMoving = record.volumes.some((name) => !tx.movesOfVolume(name).every(hasEnded))
-  let target = usable.find(({ id }) => !avoidedIds.includes(id))
-  if (!target && isMoving) return usable.length > 0 ? {} : none
-  if (target && !isMoving && findPathProblem(wanted.group, target) !== undefined) {
-    // A copy is better kept where its tasks can start.
-    const other = chooseStandby(tx, primary, wanted, avoidedIds)
-    if (typeof other !== 'string' && findPathProblem(wanted.group, other) === undefined) target = other
+  const known = usable.filter(({ id }) => !avoidedIds.includes(id))
+  if (isMoving && known.length === 0) return usable.length > 0 ? {} : none
+  // A copy is better kept where its tasks can start.
+  const fits = (node: Node): boolean => couldTakeOver(tx, wanted, record, node)
+  const chooseFitting = (): Node | undefined => {
+    const unfitIds = tx.list('node').flatMap((node) => (node.id === primary.id || fits(node) ? [] : node.id))
+    const found = chooseStandby(tx, primary, wanted, [...avoidedIds, ...unfitIds])
+    return typeof found === 'string' ? undefined : found
   }
+  const current = known.find(({ id }) => id === record.targetId) ?? known[0]
+  let target = isMoving ? current : (known.find(fits) ?? chooseFitting() ?? known[0])
   const chosen = target ?? chooseStandby(tx, primary, wanted, avoidedIds)
   target = typeof chosen === 'string' ? usable[0] : chosen
   if (!target) return { ...none, error: `no node can take the copy: ${chosen as string}` }

@@ -1,11 +1,12 @@
 import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
 import { standbyMetrics } from '#daemon/metrics/standby-metrics.js'
 import { listCopyStamps } from '#manager/data/rules/copy-stamps.js'
 import { mismatchFaults } from '#manager/monitoring/problems/round-faults.js'
 import { describeStandbyFault, standbyStatusOf } from '#model/data/standby-status.js'
 import { goodCopyOf, type StandbyCopy } from '#model/data/volume-standby.js'
 import { StandbyFixture, twoCopies, withLabels } from './fixture.js'
-import type { MoveFixture } from '../../data/moves/fixture.js'
+import { reserving, type MoveFixture, type Settings } from '../../data/moves/fixture.js'
 
 describe('the loop for standby copies', () => {
   let standby: StandbyFixture
@@ -135,6 +136,45 @@ describe('the loop for standby copies', () => {
     await standby.setState('n2', 'ready')
     await standby.pass(65_000)
     assert.deepEqual(standby.holders, ['n3'])
+  })
+
+  it('goes back to a standby that returns before the first copy on another node is complete', async () => {
+    await standby.deploy()
+    standby.stalled.add('receive')
+    await standby.setState('n2', 'down')
+    await standby.pass(5_000)
+    assert.equal(standby.record.targetId, 'n3')
+    await standby.setState('n2', 'ready')
+    await standby.pass(2_000)
+    standby.stalled.clear()
+    await standby.pass(65_000)
+    assert.deepEqual([standby.record.holderIds, standby.holders], [['n2'], ['n2']])
+  })
+
+  const reservingThree = (volume: string): Settings => ({
+    task: { ...withLabels(twoCopies, [volume]).task, ...reserving(3).task },
+  })
+
+  it('leaves a standby that no longer has room for the tasks, unless no node has', async () => {
+    await standby.deploy(reservingThree('data'))
+    const fill = (id: string) => swarm.deploy(id, { ...reserving(2), volumes: [], constraints: [`node.id==${id}`] })
+    await fill('n2')
+    await standby.pass(70_000)
+    assert.deepEqual([swarm.nodesOf('n2'), standby.holders], [['n2'], ['n3']])
+    await fill('n3')
+    await standby.pass(70_000)
+    assert.deepEqual([standby.holders, standby.record.error], [['n3'], ''])
+  })
+
+  it('parts the copies of one node if no standby has room for the tasks of both', async () => {
+    await swarm.manager.setNode('n1', (node) => {
+      const description = must(node.description, 'it has reported')
+      return { ...node, description: { ...description, resources: { ...description.resources, nanoCpus: 8e9 } } }
+    })
+    await standby.deploy(reservingThree('data'))
+    await swarm.deploy('queue', reservingThree('jobs'))
+    await standby.pass(70_000)
+    assert.deepEqual(standby.records.map(({ last }) => last?.nodeId).sort(), ['n2', 'n3'])
   })
 
   it('leaves a standby on which another service gets a volume of the same name', async () => {
