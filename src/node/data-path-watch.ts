@@ -9,6 +9,7 @@ import { hasAddress } from '#engine/network/drivers/overlay/data-path.js'
 import type { HeldPort } from '#engine/network/ports/port-allocator.js'
 import type { SwarmAccess } from './agent-side.js'
 import { endStandIn, startStandIn } from './probe-stand-in.js'
+import { ReportSender } from './report-sender.js'
 
 export interface DataPathWatchDeps {
   controller: NetworkController
@@ -22,8 +23,6 @@ export interface DataPathWatchDeps {
   log: Logger
 }
 
-/** A lost report is repeated. */
-const retryMs = 5_000
 /** How often a probe is tried that could not be opened, as while the host lacks its address. */
 const reopenMs = 2_000
 const nothing: ProbeResult = { silent: [], answering: 0 }
@@ -35,7 +34,7 @@ export class DataPathWatch {
   private exposed: HeldPort | undefined
   private swarm: SwarmAccess | undefined
   private nodeId = ''
-  private retry: Timer | undefined
+  private reports: ReportSender | undefined
   private reopening: Timer | undefined
   private stopped = new AbortController()
 
@@ -51,6 +50,11 @@ export class DataPathWatch {
     this.nodeId = nodeId
     this.swarm = swarm
     this.stopped = new AbortController()
+    this.reports = new ReportSender(
+      this.deps.clock,
+      () => this.report(swarm),
+      (err) => this.deps.log.debug('cannot report the state of the data path', { err }),
+    )
     // The next probe does not know the last one's results.
     if (this.deps.tables.lost.size > 0) this.deps.onLost(new Set())
     await endStandIn(this.deps.execRoot, this.deps.clock)
@@ -69,7 +73,7 @@ export class DataPathWatch {
 
   end(): void {
     this.stopped.abort(new Error('this node is not part of a swarm'))
-    this.retry?.cancel()
+    this.reports?.[Symbol.dispose]()
     this.reopening?.cancel()
     this.reopening = undefined
     this.probe?.[Symbol.dispose]()
@@ -82,7 +86,7 @@ export class DataPathWatch {
   /** Sends the current report, for a new session or after a change of the host. */
   async reportAgain(): Promise<void> {
     if (!this.probe) await this.open()
-    this.report(this.probe?.result ?? nothing)
+    this.reports?.send()
   }
 
   private async open(): Promise<void> {
@@ -99,7 +103,7 @@ export class DataPathWatch {
         peers: () => tables.peers.values(),
         nodeCount: () => tables.nodeCount,
         isBusy: () => tables.hasServices,
-        onResult: (result) => this.report(result),
+        onResult: () => this.reports?.send(),
         onLost: (nodeIds) => {
           this.deps.onLost(nodeIds)
           swarm.avoidManagers(nodeIds)
@@ -123,17 +127,10 @@ export class DataPathWatch {
     }
   }
 
-  private report({ silent, answering }: ProbeResult): void {
-    const { swarm } = this
-    if (!swarm) return
-    const report = { problem: this.problem(swarm), silent, answering }
+  private report(swarm: SwarmAccess): Promise<void> {
+    const report = { problem: this.problem(swarm), ...(this.probe?.result ?? nothing) }
     this.deps.log.debug('data path reachability changed', report)
-    this.retry?.cancel()
-    swarm.reportDataPath(report, this.stopped.signal).catch((thrown: unknown) => {
-      this.deps.log.debug('cannot report the state of the data path', { err: thrown })
-      if (this.swarm === swarm)
-        this.retry = this.deps.clock.setTimer(retryMs, () => this.report(this.probe?.result ?? nothing))
-    })
+    return swarm.reportDataPath(report, this.stopped.signal)
   }
 
   /** An address that the host has had is reported as a problem of the host, which needs no session. */
