@@ -8,7 +8,9 @@ import { subjectKeyOf } from '#manager/forecast/needs.js'
 import { listRoutes } from '#manager/http/status.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { isWildcardName, namesOf } from '#model/http/http-route.js'
+import { addressPrefix, isLoopback } from '#model/networks/port-access.js'
 import type { Node } from '#model/node.js'
+import type { Service } from '#model/service.js'
 
 interface LookUpDeps {
   lookUp(name: string): Promise<string[]>
@@ -30,12 +32,29 @@ function listOwnAddresses({ status, description, spec }: Node): string[] {
   )
 }
 
-/** The names of these stacks' routes that lead visitors to one node only. Many visitors have only IPv4, or only try IPv6. */
+type LoneName = NonNullable<ForecastFacts['loneNames']>[number]
+
+/** The ports of a stack's services, if all that other machines can reach are bound to the addresses of one node. */
+function findLonePorts(services: readonly Service[], ownerOf: (address: string) => string | undefined): LoneName[] {
+  const ports = services.flatMap(({ id, endpoint }) =>
+    (endpoint?.ports ?? []).flatMap(({ access: { address = '' } = {}, publishedPort }) =>
+      isLoopback(address)
+        ? []
+        : { name: `${addressPrefix(address)}${publishedPort}`, serviceId: id, nodeId: ownerOf(address) ?? '' },
+    ),
+  )
+  return ports.every(({ nodeId }) => nodeId !== '' && nodeId === ports[0]?.nodeId) ? ports : []
+}
+
+/**
+ * The names of these stacks' routes that lead visitors to one node only. Many visitors have only IPv4, or only try IPv6.
+ * The visitors of a stack without routes come through its ports.
+ */
 export async function findLoneNames(
   { lookUp, clock }: LookUpDeps,
   view: ReadTx,
   keys: ReadonlySet<string>,
-): Promise<NonNullable<ForecastFacts['loneNames']>> {
+): Promise<LoneName[]> {
   const owners = groupBy(
     view.list('node').flatMap((node) => [...new Set(listOwnAddresses(node))].map((address) => ({ address, node }))),
     ({ address }) => address,
@@ -45,11 +64,15 @@ export async function findLoneNames(
     const [only, second] = owners.get(address) ?? []
     return second ? undefined : only?.node.id
   }
-  const sites = listRoutes(view)
+  const routes = listRoutes(view)
+  const routed = new Set(routes.map(({ service }) => subjectKeyOf(service)))
+  const found = [...groupBy(view.list('service'), subjectKeyOf)].flatMap(([key, services]) =>
+    keys.has(key) && !routed.has(key) ? findLonePorts(services, ownerOf) : [],
+  )
+  const sites = routes
     .filter(({ service, route }) => keys.has(subjectKeyOf(service)) && !isWildcardName(route.name))
     .flatMap(({ service, route }) => namesOf(route).map((name) => ({ name, serviceId: service.id })))
   const untilMs = clock.monotonicMs() + namesMaxMs
-  const found = []
   for (const [name, same] of groupBy(sites, (site) => site.name)) {
     const leftMs = untilMs - clock.monotonicMs()
     if (leftMs <= 0) break

@@ -147,7 +147,10 @@ const causeTexts: Record<LossCauseKind, (words: CauseWords) => [reason: string, 
       : [`it needs the ${mention.service(Name)}, whose stack would be down`, 'Let that stack fail over too.'],
   address: ({ cause, host }) => [
     `${cause.Name} points only at ${host}`,
-    'Point the name at a floating address or a load balancer.',
+    // A host name has no colon.
+    cause.Name?.includes(':')
+      ? 'Publish the port on all addresses, or on a floating address.'
+      : 'Point the name at a floating address or a load balancer.',
   ],
 }
 

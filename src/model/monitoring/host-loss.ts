@@ -16,7 +16,7 @@ import { groupBy } from '#base/group.js'
  * Of others:
  * - `cluster`: too few members of its cluster would be left.
  * - `needs`: a service of another stack would be down.
- * - `address`: the name of its site points only at the lost host.
+ * - `address`: the name of its site points only at the lost host, or its port is bound to that host's address.
  */
 export type LossCauseKind =
   | 'no-copy'
