@@ -87,8 +87,17 @@ export function standbyFaults(tx: ReadTx, nowMs: number): Fault[] {
     const status = standbyStatusOf(record, (tx.get('node', primaryId)?.status.state ?? 'down') === 'down', nowMs)
     const message = describeStandbyFault(status)
     const place = placeOf(tx, volumes, primaryId, targetId === '' ? holderIds : [targetId])
+    // A file with `x-failover` also runs on the first host of a swarm, and on a single one for tests.
+    if (record.isPaced && tx.count('node') === 1 && tx.get('node', primaryId))
+      faults.push({
+        ...place,
+        code: 'standby-late',
+        level: 'warning',
+        message: `x-failover keeps no standby copy of ${volumes.join(', ')}, because the swarm has only one host.`,
+        remedy: 'Add two more managers, or remove x-failover from the Compose file.',
+      })
     // In a restored swarm, the tasks of such volumes say which copy is the newest. Other advice would contradict them.
-    if (message !== undefined && !awaitsRestore(tx, volumes))
+    else if (message !== undefined && !awaitsRestore(tx, volumes))
       faults.push({
         ...place,
         code: 'standby-late',

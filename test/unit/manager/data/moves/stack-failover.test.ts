@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { unavailable } from '#base/errors.js'
 import { describeFailover } from '#manager/changes/failover-notes.js'
+import { standbyFaults } from '#manager/monitoring/problems/volume-faults.js'
 import { questions } from '#model/questions/questions.js'
 import { isFenced, stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -80,6 +81,18 @@ describe('x-failover', () => {
     assert.deepEqual(
       placed().map(({ nodeId }) => nodeId),
       ['n3', 'n3'],
+    )
+  })
+
+  it('is a warning on a single host, and no problem', async () => {
+    await setManagers(1)
+    await deploy('auto')
+    await swarm.manager.store.update((tx) => ['n2', 'n3'].forEach((id) => tx.remove('node', id)))
+    await standby.pass(5_000)
+    const faults = standbyFaults(swarm.manager.store.view(), swarm.manager.clock.nowMs())
+    assert.deepEqual(
+      faults.map(({ level, message }) => `${level}: ${message}`),
+      ['warning: x-failover keeps no standby copy of data, files, because the swarm has only one host.'],
     )
   })
 
