@@ -77,7 +77,8 @@ interface CauseWords {
 const noHost = ({ Host }: LossCause, ofAny: string, ofOne: string): string =>
   Host === undefined ? `no other host ${ofAny}` : `${Host}, which has its standby copy, ${ofOne}`
 
-const threeManagers = 'Have three managers that work. "skep node promote NODE" adds one.'
+const threeManagers =
+  'Bring back any manager that is down. If there are fewer than three, add one with "skep node promote NODE".'
 
 const causeTexts: Record<LossCauseKind, (words: CauseWords) => [reason: string, remedy: string]> = {
   'no-copy': ({ name, turnOn }) => [`the volume ${name} has no standby copy`, turnOn],
