@@ -6,6 +6,8 @@ import { containerNameLabel } from '#model/stacks/container-name.js'
 import type { SealContext } from './field-rules.js'
 
 const kept = true
+/** For a key of the whole stack, whose note would come once for each service. */
+const droppedWithoutNote = ''
 
 /** Whether a sealed stack keeps a setting, or else what it loses with it. A setting that is missing here is dropped. */
 export const sealedSettings: Readonly<Record<string, typeof kept | string>> = {
@@ -30,7 +32,7 @@ export const sealedSettings: Readonly<Record<string, typeof kept | string>> = {
   'skep.copies': 'standby copies',
   'skep.copy-every': 'standby copies',
   'skep.dns.starting-tasks': kept,
-  'skep.failover': 'standby copies',
+  'skep.failover': droppedWithoutNote,
   'skep.follow': 'new images of its tag',
   'skep.http': 'routes',
   'skep.http.expect-errors': kept,
@@ -65,7 +67,7 @@ export function sealLabels(
 ): Record<string, string> {
   const entries = Object.entries(labels).filter(([label]) => {
     const decision = decideLabel(label, templates)
-    if (decision !== kept) context.lose(decision)
+    if (decision !== kept && decision !== droppedWithoutNote) context.lose(decision)
     return decision === kept
   })
   return Object.fromEntries(entries)

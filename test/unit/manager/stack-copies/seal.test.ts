@@ -115,8 +115,9 @@ describe('the seal of a stack', () => {
   })
 
   it('does not inherit x-failover', async () => {
-    const { spec } = await deploy({ labels: { 'skep.failover': 'auto' } })
+    const { spec, warnings } = await deploy({ labels: { 'skep.failover': 'auto' } })
     assert.equal(spec.labels['skep.failover'], undefined)
+    assert.doesNotMatch(warnings, /runs without/)
   })
 
   it("keeps the restored volumes of a cluster when the original's file is deployed", async () => {
