@@ -56,7 +56,7 @@ describe('timers that kill containers', function () {
     const script = `import { ShellKillTimers } from '#engine/kernel/kill-timers.js'
       import { systemClock as clock } from '#sys/system-clock.js'
       const [directory, switches] = JSON.parse(process.argv[1])
-      const deps = { directory, thawSwitchOf: (ref) => switches[ref], onProcess: async () => {}, daemonId: 'old', clock }
+      const deps = { directory, thawSwitchOf: (ref) => switches[ref], onProcess: async () => {}, daemonPid: process.pid, clock }
       const timers = new ShellKillTimers(deps)
       timers.set('due', 'due', clock.monotonicMs() + 1000)
       timers.set('later', 'later', clock.monotonicMs() + ${hourMs})
@@ -70,6 +70,10 @@ describe('timers that kill containers', function () {
     const earliestMs = inMs(hourMs - 1_000)
     await once(spawn(process.execPath, flags, { stdio: 'inherit' }), 'exit')
     await eventually('it is killed', () => !isUp('due'))
+    await eventually(
+      'its shell has ended',
+      () => !processesOf(directory).some(({ command }) => command.includes('/due ')),
+    )
 
     const deadlineMs = timers.read('later') ?? 0
     assert.ok(deadlineMs > earliestMs && deadlineMs < inMs(hourMs))

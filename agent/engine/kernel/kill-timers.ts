@@ -7,9 +7,10 @@ import type { Logger } from '#base/log.js'
 import type { ThawSwitch } from './thaw-guard.js'
 
 /**
- * Reads its file at least every 2 s, and ends when that is gone or names another daemon. The deadline is in hundredths of
- * a second since the boot, which also counts the time of a suspend. A frozen process of cgroups v1 dies only once it is
- * thawed. Kernels before 5.14 have no `cgroup.kill`.
+ * Reads its file at least every 2 s, and ends when that is gone or names another daemon. It also ends once the container
+ * is dead, unless its daemon lives and could start it again. The deadline is in hundredths of a second since the boot,
+ * which also counts the time of a suspend. A frozen process of cgroups v1 dies only once it is thawed. Kernels before 5.14
+ * have no `cgroup.kill`.
  */
 const script = `while read -r deadline owner <"$1" && [ "$owner" = "$2" ]; do
   read -r uptime _ </proc/uptime
@@ -20,6 +21,7 @@ const script = `while read -r deadline owner <"$1" && [ "$owner" = "$2" ]; do
     while read -r pid; do kill -9 "$pid"; done <"$group/cgroup.procs"
     echo "$4" >"$3"
     sleep 0.2
+    [ -e "/proc/$2" ] || read -r pid <"$group/cgroup.procs" || exit
   elif [ $left -le 200 ]; then sleep 0.1
   else sleep 2
   fi
@@ -32,8 +34,7 @@ interface KillTimerDeps {
   thawSwitchOf: (containerRef: string) => ThawSwitch | undefined
   /** Takes a process out of the daemon's cgroup. */
   onProcess: (pid: number) => Promise<void>
-  /** Tells this daemon from earlier ones. */
-  daemonId: string
+  daemonPid: number
   clock: Clock
   log: Logger
 }
@@ -47,12 +48,12 @@ export class ShellKillTimers {
   constructor(private readonly deps: KillTimerDeps) {}
 
   set(name: string, containerRef: string, atMs: number): void {
-    const { directory, daemonId, clock } = this.deps
+    const { directory, daemonPid, clock } = this.deps
     // In this order, a pause between the two readings can only make the deadline earlier.
     const deadlineMs = readUptimeMs() + atMs - clock.monotonicMs()
     const path = join(directory, name)
     mkdirSync(directory, { recursive: true, mode: 0o700 })
-    writeFileSync(`${path}.new`, `${Math.max(0, Math.floor(deadlineMs / 10))} ${daemonId}\n`)
+    writeFileSync(`${path}.new`, `${Math.max(0, Math.floor(deadlineMs / 10))} ${daemonPid}\n`)
     renameSync(`${path}.new`, path)
     // So each renewal also replaces a shell that was killed.
     if (!this.shells.has(name)) this.startShell(name, containerRef)
@@ -88,10 +89,10 @@ export class ShellKillTimers {
   }
 
   private startShell(name: string, containerRef: string): void {
-    const { directory, daemonId, thawSwitchOf, onProcess, log } = this.deps
+    const { directory, daemonPid, thawSwitchOf, onProcess, log } = this.deps
     const thaw = thawSwitchOf(containerRef)
     if (!thaw) return
-    const args = ['-c', script, 'skep-lease', join(directory, name), daemonId, thaw.file, thaw.value]
+    const args = ['-c', script, 'skep-lease', join(directory, name), String(daemonPid), thaw.file, thaw.value]
     const shell = spawn('/bin/sh', args, { stdio: 'ignore', detached: true, cwd: '/', env: {} })
     const forget = (): void => {
       if (this.shells.get(name) === shell) this.shells.delete(name)

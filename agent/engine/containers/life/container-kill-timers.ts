@@ -16,5 +16,5 @@ export function openKillTimers(engine: Engine, directory: string): ShellKillTime
     }
   }
   const { clock, log, onProcess } = context
-  return new ShellKillTimers({ directory, thawSwitchOf, onProcess, daemonId: String(process.pid), clock, log })
+  return new ShellKillTimers({ directory, thawSwitchOf, onProcess, daemonPid: process.pid, clock, log })
 }
