@@ -210,13 +210,13 @@ export class Doctor {
     })
   }
 
-  /** With several managers, the swarm itself outlives this host. */
   /** Undefined outside of a swarm. */
   private findOwnName(): string | undefined {
     const { membership } = this.deps.swarm
     return membership?.ownRecord ? nodeName(membership.ownRecord) : membership?.identity.nodeId
   }
 
+  /** With several managers, the swarm itself outlives this host. */
   private listSchedules(): { what: string; status: BackupStatus }[] {
     const { schedules, swarmSchedule, swarm, clock } = this.deps
     const ofVolumes = schedules.listHere().map(({ volume, status }) => ({ what: `volume ${volume}`, status }))
