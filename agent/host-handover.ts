@@ -20,6 +20,8 @@ export interface HandoverDeps {
   session: Pick<Session, 'describeAgain' | 'dispatcher'>
   /** Whether a volume of this node has a standby copy. */
   hasCopies: boolean
+  /** Whether a task is killed soon after the session has ended. */
+  hasLeases(): boolean
   /** Stops all containers, and lets none start. False if one still runs. */
   stopContainers(): Promise<boolean>
   clock: Clock
@@ -41,6 +43,12 @@ export class HostHandover {
 
   /** Call `begin` first. Never rejects: the host shuts down in any case. */
   async run(deps: HandoverDeps): Promise<void> {
+    await this.awaitLastCopies(deps)
+    // A database may need longer to stop than its lease lasts, and only the session renews that.
+    if (deps.hasLeases()) await deps.stopContainers()
+  }
+
+  private async awaitLastCopies(deps: HandoverDeps): Promise<void> {
     const { session, clock, log } = deps
     const { id } = must(this.hostStop, 'the shutdown has begun')
     session.describeAgain()

@@ -343,7 +343,8 @@ export class LocalAgent implements AgentSide, Disposable {
       await parts.engine.stopWithHost()
       return !parts.engine.all().some(({ isUp }) => isUp)
     }
-    return this.handover.run({ session, hasCopies, stopContainers, clock, log })
+    const hasLeases = (): boolean => this.leases.taskIds.length > 0
+    return this.handover.run({ session, hasCopies, hasLeases, stopContainers, clock, log })
   }
 
   /** After the next boot, the managers learn from this that the node was not lost. */

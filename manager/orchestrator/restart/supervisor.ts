@@ -101,7 +101,7 @@ export class RestartSupervisor {
    * removed, drained, shut down or cut off did not fail: it is replaced without a delay, and this does not count as an attempt. A
    * task that is still waiting to start is left until then, so that a missing image does not cause a tight loop. A
    * task that stops for the move of its volume, was prepared in vain, or has lost the namespace that it had joined, is
-   * replaced at once, whatever its policy says.
+   * replaced at once, whatever its policy says. So is a server that `x-failover` has stopped for want of a quorum.
    */
   restart(tx: WriteTx, cluster: Cluster | undefined, service: Service, task: Task): void {
     const isMoved = stopsForMove(tx, task) || isPreparedInVain(tx, task)
@@ -122,9 +122,15 @@ export class RestartSupervisor {
     this.runningSinceMs.delete(task.id)
     for (let left = attemptsOfNode(task); left > 0; left--) this.history.record(key, task, nowMs)
     const record = this.history.get(service.id, key)
-    const isLeftBehind = failureOfStatus(task.status)?.kind === 'namespace-ended'
+    const { kind } = failureOfStatus(task.status) ?? {}
+    const isLeftBehind = kind === 'namespace-ended'
+    const wasFenced =
+      kind === 'cut-off' && task.fence !== undefined && !job && !service.runs && !isMigration(tx, service)
     const allowed =
-      isMoved || isLeftBehind || (lost ? conditionAllows(task, job) : shouldRestart(task, job, record, nowMs))
+      isMoved ||
+      isLeftBehind ||
+      wasFenced ||
+      (lost ? conditionAllows(task, job) : shouldRestart(task, job, record, nowMs))
     if (!allowed) return this.history.recordLast(key, task)
 
     const place = isGlobal(service) ? { nodeId: task.nodeId } : { slot: task.slot }

@@ -76,7 +76,7 @@ export class SimEngine {
   async stopWithHost(process: Process): Promise<void> {
     this.isHostStopping = true
     const running = [...this.containers.values()].filter(({ state }) => state.Running)
-    await Promise.all(running.map((container) => this.stop(container, 10_000, process)))
+    await Promise.all(running.map((one) => this.stop(one, (one.body.StopTimeout ?? 10) * 1_000, process)))
   }
 
   /** As SIGKILL from outside the daemon does. */

@@ -1,4 +1,12 @@
-import { failsOver, hasOneWriterInChaos, losses, runsOn, scares } from './fenced-failover.js'
+import {
+  failsOver,
+  hasOneWriterInChaos,
+  losses,
+  returnsWithQuorum,
+  runsOn,
+  scares,
+  stopsInItsOwnTime,
+} from './fenced-failover.js'
 import { lifeTimeoutMs } from './life.js'
 
 /** By their remainders, these put the database on the leader, on another manager and on a worker. */
@@ -16,6 +24,14 @@ describe('a simulated database with x-failover', function () {
     it(`runs on if ${what}`, async () => {
       for (const seed of seeds) await runsOn(seed, trouble)
     })
+
+  it('gets its whole grace period when its host shuts down without a last copy', async () => {
+    for (const seed of seeds) await stopsInItsOwnTime(seed)
+  })
+
+  it('starts again when the quorum is back, whatever its restart policy says', async () => {
+    for (const seed of seeds) await returnsWithQuorum(seed)
+  })
 
   for (const seed of seeds) it(`seed ${seed}: never runs twice, whatever breaks`, () => hasOneWriterInChaos(seed))
 })

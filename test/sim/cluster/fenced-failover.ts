@@ -2,6 +2,8 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { defaults } from '#model/defaults.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
+import type { Availability } from '#model/node.js'
+import type { TaskSpec } from '#model/service.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { SimCluster } from './cluster.js'
 import type { SimHost } from './host.js'
@@ -74,17 +76,21 @@ export const scares: Readonly<Record<string, Trouble>> = {
 }
 
 /** Runs a database with `x-failover` on three managers and a worker. The seed decides which role its host has. */
-async function withDatabase(seed: number, story: (scene: Scene) => Promise<void>): Promise<void> {
+async function withDatabase(
+  seed: number,
+  story: (scene: Scene) => Promise<void>,
+  task?: Partial<TaskSpec>,
+): Promise<void> {
   const cluster = new SimCluster(seed)
   try {
     await cluster.found(3, 1)
-    await story(await startDatabase(cluster))
+    await story(await startDatabase(cluster, task))
   } finally {
     cluster.end()
   }
 }
 
-async function startDatabase(cluster: SimCluster): Promise<Scene> {
+async function startDatabase(cluster: SimCluster, task?: Partial<TaskSpec>): Promise<Scene> {
   const { hosts, seed } = cluster
   const findLeader = (): SimHost =>
     must(
@@ -94,32 +100,36 @@ async function startDatabase(cluster: SimCluster): Promise<Scene> {
   const follower = hosts.find((host) => host.role === 'manager' && host !== findLeader())
   const primary = must([findLeader(), follower, hosts.at(-1)][seed % 3], 'the swarm has each role')
   const others = hosts.filter((host) => host !== primary)
-  const setOthers = async (availability: 'pause' | 'active'): Promise<void> => {
-    void updateAt(cluster.leader, cluster.clock, (tx) => {
-      for (const node of tx.list('node'))
-        if (node.id !== primary.name) tx.update('node', { ...node, spec: { ...node.spec, availability } })
-    })
-    await cluster.run(1_000)
-  }
   void updateAt(cluster.leader, cluster.clock, (tx) => {
     const swarm = must(tx.list('cluster')[0], 'the swarm exists')
     const dispatcher = { heartbeatPeriodNs: defaults.heartbeatPeriodNs }
     tx.update('cluster', { ...swarm, spec: { ...swarm.spec, dispatcher } })
   })
-  await setOthers('pause')
+  await setOthers({ cluster, primary }, 'pause')
   const mounts = [{ type: 'volume' as const, source: 'db-1', target: '/data', readOnly: false, consistency: '' }]
   // It ignores its stop signal for longer than any lease lasts.
   const container = containerSpec({ image: 'stubborn:1', mounts, stopGracePeriodNs: 60e9 })
   const labels = { 'skep.failover': 'auto' }
-  void cluster.leader?.control.createService(serviceSpec('db', { labels, task: taskSpec({ container }) }))
+  void cluster.leader?.control.createService(serviceSpec('db', { labels, task: taskSpec({ container, ...task }) }))
   await cluster.until('the task runs', 10_000, () => cluster.containers.all.length > 0)
-  await setOthers('active')
+  await setOthers({ cluster, primary }, 'active')
   await cluster.until('the copy and the fence', 60_000, () => {
     const [record] = cluster.leader?.store.view().list('volumeStandby') ?? []
     return record?.fencedNodeId === primary.name && goodCopyOf(record) !== undefined
   })
   await cluster.run(10_000 + cluster.rng.below(10_000))
   return { cluster, primary, leader: findLeader(), others }
+}
+
+async function setOthers(
+  { cluster, primary }: Pick<Scene, 'cluster' | 'primary'>,
+  availability: Availability,
+): Promise<void> {
+  void updateAt(cluster.leader, cluster.clock, (tx) => {
+    for (const node of tx.list('node'))
+      if (node.id !== primary.name) tx.update('node', { ...node, spec: { ...node.spec, availability } })
+  })
+  await cluster.run(1_000)
 }
 
 const runsElsewhere = ({ cluster, primary }: Scene): boolean =>
@@ -162,6 +172,35 @@ export function runsOn(seed: number, trouble: Trouble): Promise<void> {
     assert.deepEqual(scene.cluster.containers.all, before)
     assert.equal(before[0]?.container.retired, false, 'it has got no stop signal')
   })
+}
+
+/** Throws unless the database gets its whole grace period at a shutdown in which no node can take a last copy. */
+export function stopsInItsOwnTime(seed: number): Promise<void> {
+  return withDatabase(seed, async (scene) => {
+    const { cluster, primary } = scene
+    await setOthers(scene, 'drain')
+    await cluster.until(
+      'no node takes copies',
+      60_000,
+      () => cluster.leader?.store.view().list('volumeStandby')[0]?.targetId === '',
+    )
+    void primary.powerOffInOrder()
+    await cluster.run(55_000)
+    assertOneWriter(cluster)
+    await cluster.until('it stops', 10_000, () => cluster.containers.all.length === 0)
+  })
+}
+
+/** Throws unless a database that never restarts stops without a quorum, and runs again with one. */
+export function returnsWithQuorum(seed: number): Promise<void> {
+  const story = async ({ cluster, primary }: Scene): Promise<void> => {
+    for (const host of cluster.hosts) isolate(cluster, [host])
+    await cluster.run(120_000)
+    assert.deepEqual(cluster.containers.all, [])
+    cluster.wire.heal()
+    await cluster.until('it runs again', 60_000, () => cluster.containers.all[0]?.host === primary.name)
+  }
+  return withDatabase(seed, story, { restart: { condition: 'none', delayNs: 0, maxAttempts: 0, windowNs: 0 } })
 }
 
 /** Links break and mend in single directions, and daemons freeze, crash and stop. Throws if two databases ever run. */

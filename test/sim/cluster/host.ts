@@ -142,6 +142,7 @@ export class SimHost {
   private hasPower = true
   private hasFailedDisk = false
   private handover = new HostHandover()
+  private leases: TaskLeases | undefined
   private shutdowns = 0
   private worker: Worker | undefined
   private session: Session | undefined
@@ -242,6 +243,7 @@ export class SimHost {
     const contact = new ManagerContact({ ...deps, records: records.bucket('manager-contact') })
     const timers = this.killTimers.viewOf(process)
     const leases = new TaskLeases({ ...deps, timers, askForHeartbeat: () => contact.askForHeartbeat() })
+    this.leases = leases
     const description: NodeDescription = {
       hostname: this.name,
       platform: { architecture: 'x86_64', os: 'linux' },
@@ -548,7 +550,8 @@ export class SimHost {
     const clock = processClock(this.world.clock, process, () => this.skewMs)
     const hasCopies = this.volumes.volumes.size > 0
     this.handover.begin(`stop ${++this.shutdowns}`)
-    await this.handover.run({ session, hasCopies, stopContainers, clock, log })
+    const hasLeases = (): boolean => Boolean(this.leases?.taskIds.length)
+    await this.handover.run({ session, hasCopies, hasLeases, stopContainers, clock, log })
     await this.endSwarmParts()
     await stopContainers()
     this.kill(true)
