@@ -1,4 +1,5 @@
 import { kindOf, messageOf } from '#base/errors.js'
+import { mention } from '#model/access/mention.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
 import { lossMsOf } from '#model/data/copy-pace.js'
 import { failoverOf, isOptedOut, listFailoverMounts } from '#model/data/failover.js'
@@ -6,11 +7,13 @@ import { lastingSourceOf, localVolumeMounts, type VolumeUser } from '#model/data
 import type { PlannedPromotion } from '#model/data/volume-move.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import type { LossCause } from '#model/monitoring/host-loss.js'
+import { isFenced } from '#model/services/stop-on-disconnect.js'
 import type { Task } from '#model/task.js'
 import { groupsOn, groupWith, type BoundSlot } from '../data/moves/groups.js'
 import { checkAutomaticPromotion, planPromotion } from '../data/moves/promotions.js'
 import { relocateVolumes } from '../data/moves/transitions.js'
 import { findFailoverObstacle, findFencelessCause, listWriters } from '../data/rules/failover-policy.js'
+import { mayGetFence } from '../data/rules/fences.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
@@ -57,8 +60,12 @@ function findObstacle(tx: ReadTx, standby: VolumeStandby, slots: readonly BoundS
   if (kind === 'no-copy') return { Kind: 'first-copy' }
   if (kind === 'far-behind' || kind === 'before-restore') return { Kind: 'copy-behind' }
   if (kind !== 'unfenced') return { Kind: kind }
-  const isComing = findFencelessCause(tx, standby.primaryId, slots) === undefined
-  return { Kind: isComing ? 'first-fence' : 'unfenced' }
+  if (findFencelessCause(tx, standby.primaryId, slots) !== undefined) return { Kind: 'unfenced' }
+  // The key of one stack fences no service of another.
+  const foreign = listWriters(tx, standby).find((task) => !isFenced(task) && !mayGetFence(tx, task))
+  return foreign
+    ? { Kind: 'unfenced', Detail: mention.service(foreign.serviceAnnotations.name) }
+    : { Kind: 'first-fence' }
 }
 
 function plan(tx: ReadTx, { id }: VolumeStandby, nowMs: number): PlannedPromotion | VolumeCause {

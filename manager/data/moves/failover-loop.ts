@@ -7,6 +7,7 @@ import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { diskObstacleOf, NodeState } from '#model/node.js'
 import { isRebooting, rebootGraceMs } from '#model/hosts/reboot.js'
 import type { Service } from '#model/service.js'
+import { isFenced } from '#model/services/stop-on-disconnect.js'
 import { isPlaced } from '#model/task.js'
 import { findTrouble, nextEvacuationStep, startEvacuation } from './evacuations.js'
 import { slotHasTask, groupsOn, groupWith } from './groups.js'
@@ -177,12 +178,12 @@ function failoverAfterMs(tx: ReadTx, standby: VolumeStandby, nowMs: number, past
   // The containers have stopped. "skep node reboot" leaves volumes where they are, unless their host stays away.
   if (hasLastCopy(tx, standby)) return isRebooting(tx.get('node', primaryId)) ? rebootGraceMs : 0
   if (findFailoverObstacle(tx, standby, slots)?.kind === 'unfenced') return Infinity
-  const tasks = [...writers, ...slots.map(({ service }) => asFencedTask(service.spec))]
-  const stoppedMs = Math.max(...tasks.map((task) => stoppedAfterMs(task) ?? Infinity))
   // The failed move has seen the tasks stop, and the node may be back before the usual time is over.
-  if (stoppedMs < Infinity && hasGivenUpLastPass(tx, standby)) return 0
+  if (hasGivenUpLastPass(tx, standby)) return 0
+  // A service without a fence, such as a job that has ended, had no task there: that would be an obstacle.
+  const tasks = [...writers, ...slots.map(({ service }) => asFencedTask(service.spec)).filter(isFenced)]
   const node = tx.get('node', primaryId)
-  if (!node || stoppedMs === Infinity) return stoppedMs
+  if (!node) return Math.max(outageMinMs, ...tasks.map((task) => stoppedAfterMs(task) ?? Infinity))
   return Math.max(outageMinMs, ...tasks.map((task) => past.downForMs + stopsInMs(task, node, past)))
 }
 

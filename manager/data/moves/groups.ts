@@ -96,11 +96,14 @@ export function groupWith(groups: readonly VolumeGroup[], volumes: string[]): Vo
 
 /** Whether a service has a volume with one of the names on the node. */
 export function isNameInUse(tx: ReadTx, nodeId: string, volumes: readonly string[]): boolean {
-  const isRecorded = (name: string): boolean =>
-    tx
-      .byIdPrefix('volumeLocation', volumeLocationId(name), Infinity)
-      .some((record) => record.nodeId === nodeId && tx.get('service', record.serviceId) !== undefined)
-  return volumes.some(isRecorded) || tasksUsingVolumes(tx, nodeId, volumes).length > 0
+  return volumes.some((name) => isRecordedOn(tx, nodeId, name)) || tasksUsingVolumes(tx, nodeId, volumes).length > 0
+}
+
+/** Whether a service stays with a volume of this name on the node. */
+export function isRecordedOn(tx: ReadTx, nodeId: string, volume: string): boolean {
+  return tx
+    .byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
+    .some((record) => record.nodeId === nodeId && tx.get('service', record.serviceId) !== undefined)
 }
 
 /** Whether a task of the slot runs or is about to. */

@@ -5,7 +5,7 @@ import type { NodeId } from '#model/ids.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { isWanted } from '#model/task.js'
-import { allSlotsOf, joinGroups, type BoundSlot, type VolumeGroup } from './groups.js'
+import { allSlotsOf, isRecordedOn, joinGroups, type BoundSlot, type VolumeGroup } from './groups.js'
 import type { ReadTx } from '../../store/store.js'
 import { findDirectoryObstacle } from '../rules/directory-homes.js'
 import { findManualCause } from '../rules/failover-policy.js'
@@ -20,18 +20,20 @@ export function findFailoverOwner({ slots }: VolumeGroup): string | undefined {
 
 /**
  * Joins the groups of each stack on the node. A group stays apart if it would hold the others back: if it waits for a
- * command and they do not, or if its tasks cannot run where theirs can.
+ * command and they do not, or if it cannot go where they can.
  */
 export function joinByStack(tx: ReadTx, nodeId: string, groups: readonly VolumeGroup[]): VolumeGroup[] {
   const homes = new VolumeHomes(tx)
   const otherIds = tx.list('node').flatMap(({ id }) => (id === nodeId ? [] : id))
-  const mayGoTo = (id: string, { service, slot }: BoundSlot): boolean =>
+  const mayRunOn = (id: string, { service, slot }: BoundSlot): boolean =>
     homes.allows(volumeUserOf(service, slot), id) && findDirectoryObstacle(tx, service, slot, nodeId) === undefined
+  const mayGoTo = (id: string, { slots, volumes }: VolumeGroup): boolean =>
+    slots.every((slot) => mayRunOn(id, slot)) && !volumes.some((name) => isRecordedOn(tx, id, name))
   const sets: { key: string | undefined; targetIds: NodeId[]; groups: VolumeGroup[] }[] = []
   for (const group of groups.toSorted((a, b) => (a.volumes.join() < b.volumes.join() ? -1 : 1))) {
     const owner = findFailoverOwner(group)
     const key = owner && `${owner} ${findManualCause(tx, nodeId, group.slots) === undefined}`
-    const targetIds = key ? otherIds.filter((id) => group.slots.every((slot) => mayGoTo(id, slot))) : []
+    const targetIds = key ? otherIds.filter((id) => mayGoTo(id, group)) : []
     const set = sets.find(
       (one) => key && one.key === key && (otherIds.length === 0 || one.targetIds.some((id) => targetIds.includes(id))),
     )

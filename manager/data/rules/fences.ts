@@ -1,11 +1,15 @@
 import { takesFence } from '#model/data/failover.js'
 import { localVolumesOf } from '#model/data/local-volumes.js'
+import { oneOffServiceId } from '#model/jobs/one-off.js'
 import type { Task } from '#model/task.js'
 import type { ReadTx } from '../../store/store.js'
 
-/** Whether `x-failover` may fence the task. Its service says so, because the key changes without a new task. */
-export function mayGetFence(tx: ReadTx, { serviceId, spec }: Task): boolean {
-  const labels = tx.get('service', serviceId)?.spec.labels
+/**
+ * Whether `x-failover` may fence the task. Its service says so, because the key changes without a new task. A one-off
+ * goes by the service that it is made from.
+ */
+export function mayGetFence(tx: ReadTx, { serviceId, serviceAnnotations, spec }: Task): boolean {
+  const labels = tx.get('service', oneOffServiceId(serviceAnnotations) ?? serviceId)?.spec.labels
   return labels !== undefined && takesFence({ labels, task: spec })
 }
 

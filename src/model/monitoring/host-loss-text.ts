@@ -96,7 +96,10 @@ const causeTexts: Record<LossCauseKind, (words: CauseWords) => [reason: string, 
     `the skepd of ${host} is too old to stop it when that host is cut off`,
     `Upgrade ${host}.`,
   ],
-  unfenced: ({ name, turnOn }) => [`a task would go on writing to ${name} if its host were only cut off`, turnOn],
+  unfenced: ({ name, turnOn, cause: { Detail } }) => [
+    `${Detail === undefined ? 'a task' : `the ${Detail}`} would go on writing to ${name} if its host were only cut off`,
+    Detail === undefined ? turnOn : 'Give that service "x-failover: true" too, or --stop-on-disconnect.',
+  ],
   'first-fence': ({ host }) => [
     `${host} has yet to confirm that it stops the task when it is cut off`,
     'Wait a moment.',

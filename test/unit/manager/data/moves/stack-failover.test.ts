@@ -3,6 +3,11 @@ import { must } from '#base/assert.js'
 import { unavailable } from '#base/errors.js'
 import { describeFailover } from '#manager/changes/failover-notes.js'
 import { standbyFaults } from '#manager/monitoring/problems/volume-faults.js'
+import { forecastFaults } from '#manager/forecast/faults.js'
+import { forecastLosses } from '#manager/forecast/forecast.js'
+import { finishSteps } from '#manager/store/steps.js'
+import { strayLocationId, volumeLocationId } from '#model/data/volume-location.js'
+import type { NodeId } from '#model/ids.js'
 import { questions } from '#model/questions/questions.js'
 import { isFenced, stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -236,6 +241,61 @@ describe('x-failover', () => {
     assert.deepEqual(fenced(), ['db'])
     await lose()
     assert.deepEqual(moved(), ['auto-promote data'])
+  })
+
+  it('does not let a volume that every node has hold the others back', async () => {
+    await deploy('auto')
+    await swarm.manager.store.update((tx) => {
+      const { meta: _, ...own } = must(tx.get('volumeLocation', volumeLocationId('files', 'web')), 'web has started')
+      for (const slot of [2, 3])
+        tx.create('volumeLocation', {
+          ...own,
+          id: strayLocationId('files', 'web', slot),
+          slot,
+          nodeId: `n${slot}` as NodeId,
+        })
+    })
+    await standby.pass(60_000)
+    await lose()
+    assert.deepEqual(moved(), ['auto-promote data'])
+  })
+
+  it('fences a one-off that shares a volume, so that it holds no failover up', async () => {
+    await deploy('auto')
+    const request = { ref: 'web', command: ['import'], tty: false, openStdin: false, sharesVolumes: true }
+    const { serviceId } = await swarm.control.createOneOff({ ...request, isDetached: true })
+    await standby.pass(10_000)
+    assert.deepEqual(swarm.manager.tasks(serviceId).map(isFenced), [true])
+    await lose()
+    assert.deepEqual(moved(), ['auto-promote data,files'])
+  })
+
+  describe('with a service outside of the stack that uses one of its volumes', () => {
+    const foresee = (): string[] => {
+      const view = swarm.manager.store.view()
+      const forecast = finishSteps(forecastLosses(view, ['shop'], swarm.manager.clock.nowMs()))
+      return forecastFaults(view, forecast).map(({ message }) => message)
+    }
+
+    beforeEach(async () => {
+      await deploy('auto')
+      await swarm.deploy('export', withLabels({}, ['files']))
+      await standby.pass(60_000)
+    })
+
+    it('waits while that service runs, and warns of it beforehand', async () => {
+      assert.match(foresee().join(), /the service export would go on writing to/)
+      await lose()
+      assert.deepEqual(moved(), [])
+    })
+
+    it('fails over while that service has no task, as foreseen', async () => {
+      await swarm.deploy('export', { ...withLabels({}, ['files']), mode: { kind: 'replicated', replicas: 0 } })
+      await standby.pass(60_000)
+      assert.deepEqual(foresee(), [])
+      await lose()
+      assert.deepEqual(moved(), ['auto-promote data,files'])
+    })
   })
 
   it('sends the images of the services without data too', async () => {
