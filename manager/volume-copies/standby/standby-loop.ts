@@ -34,8 +34,9 @@ const pacedRetryMaxMs = 60_000
 const heldCheckMs = 30_000
 /** After so many failures in a row on the target, another node is preferred. */
 const targetFailuresMax = 3
-/** For first copies and for later ones each, so that a long first copy holds up no other. */
+/** For each kind of round, so that the copy of a large volume holds up no small one. */
 const roundsPerNodeMax = 2
+const shortRoundMaxMs = 5_000
 
 /** The leader keeps this in memory for each record. */
 interface Progress {
@@ -182,7 +183,7 @@ class StandbyLoop implements LoopHandler {
       .filter(({ record, atMs }) => atMs <= this.deps.clock.monotonicMs() && mayWork(view, record))
       .sort((a, b) => a.atMs - b.atMs)
     for (const { record } of due) {
-      const kind = record.last?.nodeId === record.targetId ? 'later' : 'first'
+      const kind = kindOfRound(record)
       const slots = record.everyMs > 0 ? [`${kind} ${record.primaryId}`, `${kind} ${record.targetId}`] : []
       if (slots.some((slot) => (busy.get(slot) ?? 0) >= roundsPerNodeMax)) continue
       occupy(slots)
@@ -269,6 +270,12 @@ class StandbyLoop implements LoopHandler {
     })
     progress.imageError = ''
   }
+}
+
+/** A round is expected to take as long as the one before it. */
+function kindOfRound({ last, targetId }: VolumeStandby): 'first' | 'long' | 'short' {
+  if (last?.nodeId !== targetId) return 'first'
+  return (last.pace?.roundMs ?? 0) > shortRoundMaxMs ? 'long' : 'short'
 }
 
 /** A move has the volumes to itself from its pause on, and a promotion needs the copy until it has ended. */

@@ -41,6 +41,8 @@ export class StandbyFixture implements AsyncDisposable {
   readonly stalled = new Set<string>()
   /** How long steps take. */
   readonly stepsMs = new Map<string, number>()
+  /** How long the standby node takes to receive a round, by the id of the record. */
+  readonly transfersMs = new Map<string, number>()
   writeCount = 0
   /** Called before a node gets a question, and again before its answer arrives. */
   onStep: () => void = () => undefined
@@ -145,6 +147,8 @@ export class StandbyFixture implements AsyncDisposable {
       if (away.has(nodeId)) throw unavailable('it has no session')
       if (this.stalled.has(name)) return delay(manager.clock, 1_000).then(() => ({ isDone: false }))
       if (this.stepsMs.has(name)) await delay(manager.clock, this.stepsMs.get(name) ?? 0)
+      const transferMs = name === 'receive' && this.transfersMs.get((question as StandbyStep).standbyId)
+      if (transferMs) await delay(manager.clock, transferMs)
       this.asked.push(`${nodeId} ${name}`)
       if (JSON.stringify(question).includes('missing:1')) throw notFound('No such image: missing:1')
       this.checkRecords()

@@ -64,6 +64,18 @@ describe('the rounds of x-failover', () => {
     assert.equal(await countRounds(60_000), 6)
   }).timeout(60_000)
 
+  it('keep their pace beside the long rounds of two large stacks', async () => {
+    for (const name of ['large1', 'large2', 'small'])
+      await standby.swarm.deploy(name, withLabels({ ...twoCopies, 'skep.copy-every': '10s' }, [name]))
+    await standby.pass(35_000)
+    for (const { id, volumes } of standby.records) if (volumes[0] !== 'small') standby.transfersMs.set(id, 20_000)
+    await standby.pass(70_000)
+    const moments = new Set<number | undefined>()
+    standby.onStep = () => moments.add(standby.records.find(({ volumes }) => volumes[0] === 'small')?.last?.momentMs)
+    await standby.pass(60_000)
+    assert.ok(moments.size >= 6, `${moments.size} copies in a minute`)
+  }).timeout(60_000)
+
   it('keep the period of a label', async () => {
     await standby.deploy({ ...withLabels({ ...twoCopies, 'skep.copy-every': '20s' }), labels })
     slowDown()
