@@ -33,8 +33,11 @@ export function asideName(name: string, moveId: string): string {
   return `${name.slice(0, 230)}.old-${moveId.slice(0, 12)}`
 }
 
+/** The name that `asideName` was given. Any other name stays as it is. */
+export const originalNameOf = (name: string): string => name.replace(/\.old-[0-9a-z]{12}$/, '')
+
 /** Whether `asideName` has made this name. */
-export const isAsideName = (name: string): boolean => /\.old-[0-9a-z]{12}$/.test(name)
+export const isAsideName = (name: string): boolean => originalNameOf(name) !== name
 
 /** Names the old copy that the restore with this id has left, if there is one. */
 export function describeRestored(

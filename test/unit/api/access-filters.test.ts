@@ -57,6 +57,12 @@ describe("the filters of users' answers", () => {
     assert.doesNotMatch(JSON.stringify(seen), /bank/)
   })
 
+  it("tell of the writes that a failover has dropped of the user's own volumes", () => {
+    const names = ['shop_rows.old-k3v9x0q2m7ab', 'bank_rows.old-k3v9x0q2m7ab']
+    const Problems = names.map((name) => problemOf('volume-kept-aside', 'volume', name))
+    assert.deepEqual(filterProblems(viewerOf(['shop_rows']), { Problems, Restarts: [] }).Problems, Problems.slice(0, 1))
+  })
+
   it("name a host's own containers to no viewer", () => {
     const named = { Message: 'caddy is down', Remedy: 'skep start caddy' }
     const Problems = [

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { originalNameOf } from '#model/data/kept-volume.js'
 import { isAboutVisitors, type DoctorReport, type Finding } from '#model/monitoring/doctor-report.js'
 import { problemKindOf, type ProblemCode } from '#model/monitoring/problem-codes.js'
 import type { ProblemJson, ProblemsJson, SubjectJson } from '#model/monitoring/problem-json.js'
@@ -53,6 +54,8 @@ export function visibilityOf(
   const { Kind: kind = 'node', ID: id } = subject ?? {}
   if (kind === 'node' || kind === 'swarm') return publicCodes.includes(code) ? 'whole' : 'general'
   if (kind === 'stack') return scope.seesStack(id) ? 'whole' : 'none'
+  // No service uses an old copy, but the users of its stack have to learn of the writes in it.
+  if (code === 'volume-kept-aside') return scope.sees('volume', originalNameOf(id ?? '')) ? 'whole' : 'none'
   return (kind === 'service' || kind === 'volume' || kind === 'route') && scope.sees(kind, id) ? 'whole' : 'none'
 }
 
