@@ -16,7 +16,7 @@ const staleReason = computed((): string | undefined => {
   if (daemonError.value === daemonSilence) return 'Connection lost.'
   if (daemonError.value !== undefined) return `Connection lost. ${asSentence(daemonError.value)}`
   if (hasLeader.value) return undefined
-  return 'The swarm has no leader. Tasks keep running, but nothing can change until more than half of the managers are connected.'
+  return 'The swarm has no leader. Nothing can change until more than half of the managers are connected. Tasks keep running, except those with data that fails over by itself.'
 })
 
 export const isLive = computed(() => staleReason.value === undefined)
