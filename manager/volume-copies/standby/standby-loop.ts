@@ -200,7 +200,8 @@ class StandbyLoop implements LoopHandler {
     if (this.rounds.has(id)) return Infinity
     if (this.urgentIds.has(id)) return 0
     if (!progress) {
-      const waitMs = last?.nodeId === targetId && !last.isBeforeRestore ? last.momentMs + periodMs - clock.nowMs() : 0
+      const isCurrent = last?.nodeId === targetId && last.volumes.join() === record.volumes.join()
+      const waitMs = isCurrent && !last.isBeforeRestore ? last.momentMs + periodMs - clock.nowMs() : 0
       // A moment in the future comes from a leader whose clock was ahead.
       return clock.monotonicMs() + (waitMs > periodMs ? 0 : waitMs) - 1
     }

@@ -64,6 +64,16 @@ describe('the rounds of x-failover', () => {
     assert.equal(await countRounds(60_000), 6)
   }).timeout(60_000)
 
+  it('copy a new volume of the stack at once, also while they come seldom', async () => {
+    const inShop = { ...labels, 'com.docker.stack.namespace': 'shop' }
+    await standby.deploy({ ...withLabels({}), labels: inShop })
+    slowDown()
+    await standby.pass(40_000)
+    await standby.swarm.deploy('web', { ...withLabels({}, ['files']), labels: inShop })
+    await standby.pass(15_000)
+    assert.deepEqual(standby.record.last?.volumes, ['data', 'files'])
+  }).timeout(60_000)
+
   it('keep their pace beside the long rounds of two large stacks', async () => {
     for (const name of ['large1', 'large2', 'small'])
       await standby.swarm.deploy(name, withLabels({ ...twoCopies, 'skep.copy-every': '10s' }, [name]))
