@@ -94,7 +94,7 @@ function describePrice(tx: ReadTx, stack: string, services: readonly Service[]):
     `x-failover keeps a standby copy of ${listNames(mounts.map(nameOf))}, made every ${duration(everyMs)}, ${pace}. A failover loses the writes since the last copy.`,
     ...(fenced.length > 0
       ? [
-          `${when} stack fails over by itself, unless its copy is more than ${duration(behindMaxMs(everyMs))} behind. Then it waits for ${command}.`,
+          `${when} stack fails over by itself, unless its copy is more than ${duration(behindMaxMs(everyMs))} and three periods behind. Then it waits for ${command}.`,
           `${when} stack stops without a quorum: a node that reaches no majority of the managers for ${duration(fenceMs)} stops ${listServices(fenced)}.`,
         ]
       : []),
