@@ -2,6 +2,7 @@ import {
   failsOver,
   hasOneWriterInChaos,
   losses,
+  returnsAfterBlackout,
   returnsWithQuorum,
   runsOn,
   scares,
@@ -31,6 +32,10 @@ describe('a simulated database with x-failover', function () {
 
   it('starts again when the quorum is back, whatever its restart policy says', async () => {
     for (const seed of seeds) await returnsWithQuorum(seed)
+  })
+
+  it('starts again after all hosts have lost power', async () => {
+    for (const seed of seeds) await returnsAfterBlackout(seed)
   })
 
   for (const seed of seeds) it(`seed ${seed}: never runs twice, whatever breaks`, () => hasOneWriterInChaos(seed))

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
+import { shuffled } from '#base/rng.js'
 import { defaults } from '#model/defaults.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
 import type { Availability } from '#model/node.js'
@@ -25,6 +26,13 @@ const failoverMaxMs = 42_000
 
 const freezeDaemon = ({ clock }: SimCluster, { process }: SimHost, forMs: number): void =>
   freeze(clock, must(process, 'the daemon runs'), forMs)
+
+function setHeartbeatPeriod({ leader, clock }: SimCluster, heartbeatPeriodNs: number): void {
+  void updateAt(leader, clock, (tx) => {
+    const swarm = must(tx.list('cluster')[0], 'the swarm exists')
+    tx.update('cluster', { ...swarm, spec: { ...swarm.spec, dispatcher: { heartbeatPeriodNs } } })
+  })
+}
 
 function cutBetween({ wire }: SimCluster, from: readonly SimHost[], to: readonly SimHost[]): void {
   for (const one of from) for (const other of to) wire.cut(one.name, other.name)
@@ -68,6 +76,12 @@ export const scares: Readonly<Record<string, Trouble>> = {
     isolate(cluster, leader === primary ? others.slice(0, 1) : [leader]),
   'its daemon is killed': ({ primary }) => primary.kill(),
   'all daemons are killed': ({ cluster }) => cluster.hosts.forEach((host) => host.kill()),
+  'another manager loses power, and heartbeats are a minute apart': async ({ cluster, primary, leader, others }) => {
+    setHeartbeatPeriod(cluster, 60e9)
+    await cluster.run(130_000)
+    const victim = leader === primary ? others[0] : leader
+    victim?.kill(true)
+  },
   'its daemon is stopped for four minutes': async ({ cluster, primary }) => {
     void primary.stopDaemon()
     await cluster.run(240_000)
@@ -100,11 +114,7 @@ async function startDatabase(cluster: SimCluster, task?: Partial<TaskSpec>): Pro
   const follower = hosts.find((host) => host.role === 'manager' && host !== findLeader())
   const primary = must([findLeader(), follower, hosts.at(-1)][seed % 3], 'the swarm has each role')
   const others = hosts.filter((host) => host !== primary)
-  void updateAt(cluster.leader, cluster.clock, (tx) => {
-    const swarm = must(tx.list('cluster')[0], 'the swarm exists')
-    const dispatcher = { heartbeatPeriodNs: defaults.heartbeatPeriodNs }
-    tx.update('cluster', { ...swarm, spec: { ...swarm.spec, dispatcher } })
-  })
+  setHeartbeatPeriod(cluster, defaults.heartbeatPeriodNs)
   await setOthers({ cluster, primary }, 'pause')
   const mounts = [{ type: 'volume' as const, source: 'db-1', target: '/data', readOnly: false, consistency: '' }]
   // It ignores its stop signal for longer than any lease lasts.
@@ -201,6 +211,21 @@ export function returnsWithQuorum(seed: number): Promise<void> {
     await cluster.until('it runs again', 60_000, () => cluster.containers.all[0]?.host === primary.name)
   }
   return withDatabase(seed, story, { restart: { condition: 'none', delayNs: 0, maxAttempts: 0, windowNs: 0 } })
+}
+
+/** Throws unless one database runs after all hosts have lost power, and have booted one after another. */
+export function returnsAfterBlackout(seed: number): Promise<void> {
+  return withDatabase(seed, async ({ cluster }) => {
+    for (const host of cluster.hosts) host.kill(true)
+    await cluster.run(600_000)
+    for (const host of shuffled(cluster.rng, cluster.hosts)) {
+      host.start()
+      await cluster.run(cluster.rng.below(50_000), () => hasRivals(cluster))
+      assert.ok(!hasRivals(cluster), `seed ${seed}: two databases run`)
+    }
+    await cluster.run(60_000)
+    assertOneWriter(cluster)
+  })
 }
 
 /** Links break and mend in single directions, and daemons freeze, crash and stop. Throws if two databases ever run. */
