@@ -103,7 +103,7 @@ describe('the last writes of a host', function () {
     const file = join(lab.folder, 'shop/compose.yml')
     writeFileSync(file, JSON.stringify({ services, volumes: { rows: { labels }, uploads: { labels } } }))
     await manager.docker('node', 'update', '--availability', 'pause', 'h3')
-    await manager.skep('stack', 'deploy', '-y', '--resolve-image', 'never', '-c', file, 'shop')
+    await manager.skep('stack', 'deploy', '-y', '--detach=false', '--resolve-image', 'never', '-c', file, 'shop')
     await waitUntilRunsOn(home)
     await query('create table orders (item text)')
     await manager.skep('service', 'exec', 'shop_web', 'touch', '/uploads/photo')
