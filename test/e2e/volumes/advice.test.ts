@@ -193,6 +193,7 @@ describe('the commands that problems and refusals about data print', function ()
   it('fail over from a dead host, and remove its old data when it has returned', async () => {
     const host = await findHost()
     await powerCut(lab, host)
+    writeFileSync(join(folderOn(host), 'row'), 'dropped')
     await waitUntilDown(host)
     const problem = await waitForProblem(manager, 'shop_db', 'service-down', /promote/)
     assert.match(problem, new RegExp(`\nBring ${host.name} back\\. Or run .* loses the writes after`))
@@ -200,7 +201,11 @@ describe('the commands that problems and refusals about data print', function ()
     assert.match(output, /^After the failover, shop has started/m)
     assert.equal(await readRow(), 'last')
     await host.startDaemon()
-    await followAdvice(host, await waitForProblem(manager, volume, 'volume-kept-aside'), 'move-findings.ts: volume rm')
+    await followAdvice(
+      manager,
+      await waitForProblem(manager, volume, 'volume-kept-aside'),
+      'move-findings.ts: volume rm',
+    )
     await waitUntilResolved(manager, volume, 'volume-kept-aside', 'volume-move')
   })
 
