@@ -229,8 +229,8 @@ function relocateRecords(tx: WriteTx, volumes: string[], fromId: string, nodeId:
     }
   const stays = (volume: string): boolean =>
     tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity).some((record) => record.nodeId === fromId)
+  // The other volumes of a stack keep their copy.
   for (const volume of volumes)
-    // The other volumes of a stack keep their copy.
     for (const standby of tx.standbysOfVolume(volume))
       if (standby.primaryId === fromId && !standby.volumes.some(stays))
         tx.update('volumeStandby', { ...standby, primaryId: nodeId, primaryName: nodeName })

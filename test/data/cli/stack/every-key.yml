@@ -198,7 +198,7 @@ networks:
     ipam: {driver: d, options: {a: b}, config: [{subnet: 10.5.0.0/24, gateway: 10.5.0.2, ip_range: 10.5.0.0/25, aux_addresses: {a: 10.5.0.7}}]}
   theirs: {external: true}
 volumes:
-  data: {name: named, driver: d, driver_opts: {a: b}, labels: {a: b}, x-backup: off, x-snapshot: off}
+  data: {name: named, driver: d, driver_opts: {a: b}, labels: {a: b}, x-backup: off, x-snapshot: off, x-failover: false}
   theirs: {external: true}
 secrets: &data
   typed: {name: named, file: one.env, labels: {a: b}, template_driver: golang}
@@ -212,4 +212,5 @@ models:
 jobs: {once: {image: tool, triggers: {manual: true}}}
 x-paths: {./data: volume}
 x-snapshot: off
+x-failover: true
 x-backup: {schedule: "@hourly"}
