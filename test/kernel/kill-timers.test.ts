@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { openKillTimers } from '#engine/containers/life/container-kill-timers.js'
 import { cgroupPath } from '#engine/containers/life/set-up.js'
@@ -50,6 +50,24 @@ describe('timers that kill containers', function () {
     await eventually('it is killed again', () => !isUp('due'))
     assert.deepEqual([isUp('later'), isUp('cancelled')], [true, true])
     assert.equal(existsSync(join(directory, 'cancelled')), false)
+  })
+
+  it('are set without free space, and renewed without a free inode', async () => {
+    mkdirSync(directory, { recursive: true })
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=4k,nr_inodes=4', 'tmpfs', directory])
+    try {
+      writeFileSync(join(directory, 'filler'), Buffer.alloc(4096))
+      await run('db')
+      timers.set('db', 'db', inMs(hourMs))
+      assert.throws(() => mkdirSync(join(directory, 'more')), /ENOSPC/)
+      timers.set('db', 'db', inMs(3 * hourMs))
+      assert.ok((timers.read('db') ?? 0) > inMs(2 * hourMs))
+      assert.equal(isUp('db'), true)
+      timers.set('db', 'db', inMs(0))
+      await eventually('it is killed', () => !isUp('db'))
+    } finally {
+      execFileSync('umount', ['-l', directory])
+    }
   })
 
   it('outlive their daemon, and pass to the next one', async () => {

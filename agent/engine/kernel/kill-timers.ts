@@ -7,14 +7,17 @@ import type { Logger } from '#base/log.js'
 import type { ThawSwitch } from './thaw-guard.js'
 
 /**
- * Reads its file at least every 2 s, and ends when that is gone or names another daemon. It also ends once the container
- * is dead, unless its daemon lives and could start it again. The deadline is in hundredths of a second since the boot,
- * which also counts the time of a suspend. A frozen process of cgroups v1 dies only once it is thawed. Kernels before 5.14
- * have no `cgroup.kill`.
+ * Lists its directory at least every 2 s, and ends when that is gone or names another daemon. A listing may miss the file
+ * during a rename. It also ends once the container is dead, unless its daemon lives and could start it again.
+ * The deadline is in hundredths of a second since the boot, which also counts the time of a suspend.
+ * A frozen process of cgroups v1 dies only once it is thawed. Kernels before 5.14 have no `cgroup.kill`.
  */
-const script = `while read -r deadline owner <"$1" && [ "$owner" = "$2" ]; do
+const script = `while [ -d "$1" ]; do
+  for file in "$1"/*; do file=\${file##*/}; done
+  if [ "$file" = '*' ]; then sleep 0.1; continue; fi
+  [ "\${file#*-}" = "$2" ] || exit
   read -r uptime _ </proc/uptime
-  left=$((deadline - \${uptime%.*} * 100 - 1\${uptime#*.} + 100))
+  left=$((\${file%-*} - \${uptime%.*} * 100 - 1\${uptime#*.} + 100))
   if [ $left -le 0 ]; then
     group=\${3%/*}
     [ -e "$group/cgroup.kill" ] && echo 1 >"$group/cgroup.kill"
@@ -41,7 +44,11 @@ interface KillTimerDeps {
 
 const readUptimeMs = (): number => 1000 * Number.parseFloat(readFileSync('/proc/uptime', 'utf8'))
 
-/** Keeps a shell for each timer, which kills a container's processes at the deadline in its file without the daemon. */
+/**
+ * Keeps a shell for each timer, which kills a container's processes at the deadline without the daemon. A timer is a
+ * directory with one empty file, `DEADLINE-PID`. That takes no space in a tmpfs, and a renewal takes no inode either,
+ * so a full `/run` ends no lease.
+ */
 export class ShellKillTimers {
   private readonly shells = new Map<string, ChildProcess>()
 
@@ -51,10 +58,12 @@ export class ShellKillTimers {
     const { directory, daemonPid, clock } = this.deps
     // In this order, a pause between the two readings can only make the deadline earlier.
     const deadlineMs = readUptimeMs() + atMs - clock.monotonicMs()
-    const path = join(directory, name)
-    mkdirSync(directory, { recursive: true, mode: 0o700 })
-    writeFileSync(`${path}.new`, `${Math.max(0, Math.floor(deadlineMs / 10))} ${daemonPid}\n`)
-    renameSync(`${path}.new`, path)
+    const folder = join(directory, name)
+    const path = join(folder, `${Math.max(0, Math.floor(deadlineMs / 10))}-${daemonPid}`)
+    mkdirSync(folder, { recursive: true, mode: 0o700 })
+    const [last] = readdirSync(folder)
+    if (last === undefined) writeFileSync(path, '')
+    else renameSync(join(folder, last), path)
     // So each renewal also replaces a shell that was killed.
     if (!this.shells.has(name)) this.startShell(name, containerRef)
   }
@@ -62,7 +71,7 @@ export class ShellKillTimers {
   read(name: string): number | undefined {
     const { directory, clock, log } = this.deps
     try {
-      const deadlineMs = 10 * Number.parseInt(readFileSync(join(directory, name), 'utf8'))
+      const deadlineMs = 10 * Number.parseInt(readdirSync(join(directory, name))[0] ?? '')
       return Number.isNaN(deadlineMs) ? undefined : clock.monotonicMs() + deadlineMs - readUptimeMs()
     } catch (err) {
       if (errnoOf(err) !== 'ENOENT') log.warn('cannot read the deadline of a container', { name, err })
@@ -75,7 +84,7 @@ export class ShellKillTimers {
     const pid = this.shells.get(name)?.pid
     this.shells.delete(name)
     try {
-      rmSync(join(directory, name), { force: true })
+      rmSync(join(directory, name), { recursive: true, force: true })
       // The whole group, for the shell's `sleep`.
       if (pid !== undefined) process.kill(-pid, 'SIGKILL')
     } catch (err) {
