@@ -15,7 +15,7 @@ import type { Loop } from '../../store/loop-scope.js'
 import type { ReadTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { groupsOn, groupWith } from '../../data/moves/groups.js'
-import { sendImages } from '../../data/moves/images.js'
+import { sendImages, type ImageTarget } from '../../data/moves/images.js'
 import { listLeavingSlots } from '../../data/moves/stack-standbys.js'
 import { isPausing } from '../../data/rules/moving-volumes.js'
 import { isLastCopyDue } from '../../data/rules/orderly-stops.js'
@@ -265,10 +265,11 @@ class StandbyLoop implements LoopHandler {
     const { deps } = this
     const view = deps.store.view()
     const group = groupWith(groupsOn(view, primaryId), volumes)
-    await sendImages(view, listLeavingSlots(view, group, primaryId, targetId), {
+    const target: ImageTarget = {
       allow: (id) => deps.allowImage(targetId, id),
       ask: (image) => ask(deps, targetId, questions.moveImage, image, signal),
-    })
+    }
+    await sendImages(view, listLeavingSlots(view, group, primaryId, targetId), target, { withHooks: true })
     progress.imageError = ''
   }
 }

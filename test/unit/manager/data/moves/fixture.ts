@@ -23,7 +23,7 @@ import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture } from '../../control/fixture.js'
 
-export interface Settings extends Partial<Pick<ServiceSpec, 'labels' | 'mode' | 'update'>> {
+export interface Settings extends Partial<Pick<ServiceSpec, 'labels' | 'mode' | 'update' | 'before'>> {
   volumes?: string[]
   image?: string
   constraints?: string[]

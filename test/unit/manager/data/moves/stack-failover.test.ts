@@ -304,6 +304,24 @@ describe('x-failover', () => {
     assert.ok(['db:1', 'web:1', 'worker:1'].every((image) => standby.allowedImages.has(`n2 ${image}`)))
   })
 
+  it('sends the image of a hook too, although the copy does not wait for it', async () => {
+    await deploy('auto')
+    const hook = {
+      command: ['true'],
+      image: 'missing:1',
+      env: [],
+      user: '',
+      dir: '',
+      privileged: false,
+      perReplica: false,
+    }
+    await swarm.deploy('db', inShop('auto', { ...withLabels({}), before: { dependsOn: [], preStart: [hook] } }))
+    await standby.pass(40_000)
+    assert.ok(standby.allowedImages.has('n2 missing:1'))
+    await lose()
+    assert.deepEqual(moved(), ['auto-promote data,files'])
+  })
+
   it('keeps both copies when one volume moves, and sets none aside', async () => {
     await deploy('auto')
     await swarm.control.moveVolume({ volume: 'data', target: 'n3' })
