@@ -19,6 +19,7 @@ import { Mistakes } from './mistakes.js'
 import { listStackServices, scopedName } from './names.js'
 import { noSharing, planSharing } from './namespaces/sharing.js'
 import { dataOf, networksOf, type StackData, type StackNetworks } from './networks-and-data.js'
+import { checkManagersKnowFailover } from './older-nodes.js'
 import { noPaths } from './paths/decide.js'
 import { placePaths } from './paths/path-mounts.js'
 import { PathPlan } from './paths/path-plan.js'
@@ -91,6 +92,7 @@ export async function prepareStack(
   )
   const services = Object.entries(named.services)
   const asWritten = convertFile(named, stack)
+  await checkManagersKnowFailover(context.api, asWritten.unordered)
   const project = await options.findProject?.()
   const listPresent = () => listStackServices(context.api, stack)
   const { file, decided } = options.hasDefaults
