@@ -17,6 +17,7 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
   let manager: LabHost
   let folder: string
   const volumes = ['shop_db.data.1', 'shop_uploads']
+  const blogKeys = ['photos', 'posts']
 
   before(async () => {
     lab = await startLab(3)
@@ -46,15 +47,28 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
     return stdout
   }
 
+  /** Its volumes have labels in place of the key, so each has a standby copy of its own. */
+  async function deployBlog(): Promise<void> {
+    const file = join(folder, 'blog.yml')
+    const services = Object.fromEntries(blogKeys.map((key) => [key, quickService({ volumes: [`${key}:/data`] })]))
+    const labels = { 'skep.copies': '2', 'skep.copy-every': '5s' }
+    writeFileSync(file, JSON.stringify({ services, volumes: { posts: { labels }, photos: { labels } } }))
+    await manager.skep('stack', 'deploy', '-c', file, 'blog')
+    for (const key of blogKeys) {
+      await converged(manager, `blog_${key}`, 1)
+      await manager.skep('service', 'exec', `blog_${key}`, 'sh', '-c', `echo ${key} >/data/row`)
+    }
+  }
+
   const inService = (key: string, line: string) => manager.skep('service', 'exec', `shop_${key}`, 'sh', '-c', line)
   const listTasks = (): Promise<(string | undefined)[]> =>
     Promise.all(['db', 'web'].map(async (key) => (await converged(manager, `shop_${key}`, 1, 90_000))[0]?.ID))
 
-  async function waitForCopies(names: readonly string[]): Promise<void> {
+  async function waitForCopies(names: readonly string[], stack = 'shop'): Promise<void> {
     const sinceMs = Date.now()
     const hasThem = async (): Promise<true> => {
       const statuses = await manager.getJson<VolumeStatusJson[]>('/skep/v1/volume-statuses')
-      const copied = statuses.filter(({ Standby }) => Standby)
+      const copied = statuses.filter(({ Name, Standby }) => Standby && Name.startsWith(`${stack}_`))
       assert.deepEqual(copied.map(({ Name }) => Name).sort(), names)
       assert.ok(
         copied.every(({ Standby }) => Date.parse(Standby?.LastTime ?? '') > sinceMs),
@@ -69,6 +83,7 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
     await deploy({})
     const before = await listTasks()
     for (const key of ['db', 'web']) await inService(key, `echo ${key} >/data/row`)
+    await deployBlog()
     await joinSwarm(lab.host(3), manager)
     const stdout = await deploy({ 'x-failover': 'manual' }, '--plan')
     assert.match(stdout, /"skep volume promote shop"[^]*restarts no task[^]*leaves out shop_cache/)
@@ -95,6 +110,7 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
 
   it('fails over with the one command that status and doctor print', async () => {
     await manager.skep('service', 'rm', 'shop_cache')
+    await waitForCopies(['blog_photos', 'blog_posts'], 'blog')
     await powerCut(lab, lab.host(2))
     for (const command of ['status', 'doctor']) {
       const advises = async (): Promise<true> => {
@@ -106,5 +122,14 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
     const output = await manager.skep('volume', 'promote', '--force', 'shop')
     assert.match(output, /Promoted shop_db\.data\.1, shop_uploads on h3/)
     for (const key of ['db', 'web']) assert.equal(await inService(key, 'cat /data/row'), key)
+  })
+
+  it('promotes all copies of a stack that has several, with one command', async () => {
+    const output = await manager.skep('volume', 'promote', '--force', 'blog')
+    for (const key of blogKeys) {
+      assert.match(output, new RegExp(`Promoted blog_${key} on h3`))
+      assert.equal(await manager.skep('service', 'exec', `blog_${key}`, 'cat', '/data/row'), key)
+    }
+    assert.doesNotMatch(output, /waits/)
   })
 })

@@ -5,6 +5,7 @@ import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { inNetns } from '#engine/kernel/netns.js'
+import type { Service } from '#model/engine-api/swarm.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
 import { limitContainers } from '../../lab/container-limits.js'
 import type { Lab } from '../../lab/lab.js'
@@ -100,6 +101,21 @@ describe('the main path of following a git repository', function () {
     assert.equal(await host.skep('service', 'ls', '--format={{.Name}}'), 'shop_web')
     await host.skep('stack', 'approve', '-q', 'shop')
     await converged(host, 'shop_db', 1)
+  })
+
+  it('turns x-failover on and off with a commit, without approval or a restart', async () => {
+    const services = { web, db: quickService({ volumes: ['data:/data'] }) }
+    const [before] = await converged(host, 'shop_db', 1)
+    for (const [top, mode] of [
+      [{ 'x-failover': true }, 'auto'],
+      [{}, undefined],
+    ] as const) {
+      await forge.push('team', { 'shop/compose.yaml': { ...top, services, volumes: { data: {} } } })
+      assert.match(await sync(), /up to date/)
+      const { Spec } = await host.getJson<Service>('/services/shop_db')
+      assert.equal(Spec?.Labels?.['skep.failover'], mode)
+      assert.equal((await converged(host, 'shop_db', 1))[0]?.ID, before?.ID)
+    }
   })
 
   it('gives a service with a volume a private image without approval, and deploys a new login', async () => {
