@@ -9,7 +9,7 @@ import type { Session } from './session.js'
 const copyMaxMs = 120_000
 /** How long a host with standby copies waits for a manager's answer. It covers an election and a new session. */
 const silenceMaxMs = 20_000
-/** The same for other hosts, which have nothing to lose. */
+/** How long a host without standby copies waits for a manager's answer. It has no writes to hand over. */
 const briefSilenceMaxMs = 2_000
 const pollMs = 200
 
@@ -29,8 +29,8 @@ export interface HandoverDeps {
 }
 
 /**
- * What a node does before its host shuts down. It first tells the managers, who then promote no older copy of its
- * volumes. If they can make a last copy, it stops its containers, and stays until the copy is complete.
+ * Hands a node's last writes over before its host shuts down. The node first announces the shutdown, so that the managers
+ * promote no outdated standby copy. If they can make a last copy, it stops its containers, and waits for that copy.
  */
 export class HostHandover {
   /** For the node's description. */

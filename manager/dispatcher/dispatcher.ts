@@ -168,7 +168,7 @@ export class Dispatcher {
     },
     reportDataPath: (request, call) => this.reportDataPath(request, call),
     answerQuestion: async ({ sessionId, ...answer }, call) => {
-      this.questions.answer(this.hearFrom(call, sessionId).nodeId, answer)
+      this.questions.answer(this.recordContact(call, sessionId).nodeId, answer)
       return {}
     },
   }
@@ -273,7 +273,7 @@ export class Dispatcher {
     { sessionId, goodbye, findingsDigest, leases }: HeartbeatRequest,
     call: CallContext,
   ): Promise<HeartbeatResponse> {
-    const session = this.hearFrom(call, sessionId)
+    const session = this.recordContact(call, sessionId)
     const { nodeId } = session
     if (findingsDigest !== undefined) session.findingsDigest = findingsDigest
     this.networkTables.recordContact(nodeId)
@@ -285,8 +285,8 @@ export class Dispatcher {
     return { periodMs, waitMs, ...pacingOf(view), ...granted }
   }
 
-  /** For the calls that can renew a lease, or tell of a new one. */
-  private hearFrom(call: CallContext, sessionId: string): Session {
+  /** Returns the caller's session. Each call that can renew a lease, or report a new one, has to go through it. */
+  private recordContact(call: CallContext, sessionId: string): Session {
     const session = this.sessions.get(this.callerOf(call), sessionId)
     this.leases.recordContact(session.nodeId)
     return session
@@ -321,7 +321,7 @@ export class Dispatcher {
   }
 
   private async updateTaskStatus({ sessionId, updates }: UpdateTaskStatusRequest, call: CallContext): Promise<Empty> {
-    const { nodeId } = this.hearFrom(call, sessionId)
+    const { nodeId } = this.recordContact(call, sessionId)
     await this.statuses.report(nodeId, updates)
     return {}
   }

@@ -12,7 +12,7 @@ import { keptUntilMs, type MoveDeps } from './move-records.js'
 
 type Deps = Pick<MoveDeps, 'volumes' | 'environment'>
 
-/** What is known about the copy that went on in a volume's place. */
+/** The standby copy or backup that has replaced this host's volume in a failover. */
 interface Successor {
   /** See `digestTree`. */
   digest?: string | undefined

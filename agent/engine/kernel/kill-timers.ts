@@ -33,7 +33,7 @@ done`
 interface KillTimerDeps {
   /** On a file system that a boot empties. */
   directory: string
-  /** Of the container's cgroup. Undefined if there is no such container. */
+  /** Finds the file that thaws the container's cgroup. Undefined if there is no such container. */
   thawSwitchOf: (containerRef: string) => ThawSwitch | undefined
   /** Takes a process out of the daemon's cgroup. */
   onProcess: (pid: number) => Promise<void>

@@ -8,7 +8,10 @@ export class FormerPrimaries {
 
   constructor(private readonly tables: ClusterTables) {}
 
-  /** Those since the last call. If the tables are new, any replica may have been the primary meanwhile. */
+  /**
+   * Returns the tasks that have stopped being a primary since the last call. If the tables are new, any replica may have
+   * been the primary meanwhile.
+   */
   findNew(areTablesNew: boolean): NetworkEndpoint[] {
     const rows = this.tables.listRowsWithRole()
     const earlier = [...this.primaries, ...(areTablesNew ? rows : [])]

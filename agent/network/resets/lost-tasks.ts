@@ -16,7 +16,10 @@ export class LostTasks {
 
   constructor(private readonly tables: ClusterTables) {}
 
-  /** Those since the last call. A task is found again at each later step, because clients may have reconnected to it. */
+  /**
+   * Returns the tasks that were lost since the last call. A lost task is returned again whenever its state changes, as when
+   * it is replaced or ends, because clients may have reconnected to it.
+   */
   findNew(areTablesNew: boolean): NetworkEndpoint[] {
     const { tables } = this
     for (const row of [...tables.listRowsOfDownNodes(), ...this.listNewlySilent(areTablesNew)]) {

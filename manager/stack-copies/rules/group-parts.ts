@@ -42,5 +42,6 @@ function mayBelong({ service, mount }: IncludedData, root: IncludedData): boolea
   const [target, rootTarget] = [cleanPath(mount.target), cleanPath(root.mount.target)]
   if (mount.type === 'volume' || isWithin(rootTarget, target) || isWithin(target, rootTarget)) return true
   const { env = [], command = [], args = [] } = service.spec.task.container ?? {}
-  return [...env, ...command, ...args].some((text) => text.includes(target))
+  const settings = [...env, ...command, ...args]
+  return settings.some((setting) => setting.includes(target))
 }

@@ -20,11 +20,13 @@ export async function keepRestoredImage(store: ImageStore, image: SavedImage, st
   // An image without the mark is a user's, which the cleanup never removes.
   if (!store.byId(id)?.forServices) return
   const isFromRegistry = digest !== undefined
-  const isFoundByName = store.isIdReference(name) || Boolean(store.lookUp(`${splitReference(name).name}@${id}`))
-  const isUnnamed = !isFromRegistry && !isFoundByName
+  const repository = splitReference(name).name
+  const isInRepository = (): boolean => Boolean(store.lookUp(`${repository}@${id}`))
+  const isUnnamed = !isFromRegistry && !store.isIdReference(name) && !isInRepository()
   const temporary = isUnnamed ? [parseReference(temporaryNameOf(name, stack, shortId(id)))] : []
   const mayHaveTag = service === undefined && platform !== anyPlatform && !name.includes('@')
-  const own = isUnnamed && mayHaveTag && !store.lookUp(name) ? [withDefaultTag(parseReference(name))] : []
+  const getsOwnName = isUnnamed && mayHaveTag && !store.lookUp(name)
+  const own = getsOwnName ? [withDefaultTag(parseReference(name))] : []
   // The services that need the image exist only once their data is restored, which can take many hours.
   const usedAtMs = store.clock.nowMs() + dayMs
   markForServices(store, [id], { ...newServiceMark(store, [...own, ...temporary], !isFromRegistry), usedAtMs })
