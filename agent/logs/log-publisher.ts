@@ -1,5 +1,5 @@
 import { anySignal, onAbort } from '#base/abort.js'
-import { kindOf } from '#base/errors.js'
+import { kindOf, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Subscription } from '#base/watch-queue.js'
 import type { LogMessage, LogOptions, LogSelector } from '#model/control.js'
@@ -24,7 +24,7 @@ import type { KeptLog } from './kept-files.js'
 import type { KeptLogs } from './kept-logs.js'
 import { SlowPatternError } from './line-search.js'
 import { SortedUpload } from './sorted-upload.js'
-import { logMessages, type LogHooks, type LogOrigin } from './task-log.js'
+import { logMessages, noticeOfFailure, type LogHooks, type LogOrigin } from './task-log.js'
 import { UnsortedUpload, type Upload } from './upload.js'
 
 /** Finds the tasks of this node. */
@@ -170,7 +170,7 @@ export class LogPublisher {
     hooks: LogHooks,
   ): AsyncGenerator<LogMessage, void, undefined> {
     const position = options.positions?.find(({ taskId }) => taskId === task.id)
-    const { engine, kept } = this.deps
+    const { engine, kept, clock } = this.deps
     const logs: TaskEngine['logs'] = async (ref, wanted) => {
       try {
         if (container !== undefined || !kept) return await engine.logs(ref, wanted, signal)
@@ -183,8 +183,11 @@ export class LogPublisher {
       yield* logMessages({ logs }, task, container ?? task.id, options, signal, position, hooks)
     } catch (thrown) {
       if (thrown instanceof SlowPatternError) throw thrown
+      if (signal.aborted) return
       // A task with unreadable logs must not end the others' logs.
-      if (!signal.aborted) this.deps.log.warn(`cannot read the logs of task ${task.id}`, { err: thrown })
+      this.deps.log.warn(`cannot read the logs of task ${task.id}`, { err: thrown })
+      // A task that was removed meanwhile is left out, like one that was removed before.
+      if (kindOf(thrown) !== 'notFound') yield noticeOfFailure(task, options, messageOf(thrown), clock.nowMs())
     }
   }
 }

@@ -1,3 +1,4 @@
+import { rfc3339 } from '#base/clock.js'
 import { logMessageBytesMax, type LogMessage, type LogOptions } from '#model/control.js'
 import type { LogPosition } from '#model/monitoring/log-positions.js'
 import { shownSlot, type Task } from '#model/task.js'
@@ -52,24 +53,14 @@ export async function* logMessages(
     },
     signal,
   )
-  const toMessage = (timestamp: string, stream: LogMessage['stream'], data: Uint8Array): LogMessage => ({
-    serviceId: task.serviceId,
-    taskId: task.id,
-    nodeId: task.nodeId,
-    timestampMs: timestampMs(timestamp),
-    timestamp,
-    stream,
-    data,
-    ...(options.details && details && { details }),
-    ...(options.removed && { slot: shownSlot(task) }),
-  })
+  const toMessage = messageMaker(task, options, details)
   let previousTimestamp: string | undefined
   let known = position?.lines ?? 0
   for await (const { stream, data } of chunks) {
     const { timestamp, line } = cutTimestamp(data)
     if (position && timestamp < position.timestamp) continue
     // With the time of the next line, the notice would count in a position as one of the lines of that time.
-    if (hasSkipped) yield toMessage(previousTimestamp ?? timestamp, options.stderr ? 'stderr' : 'stdout', skipNotice)
+    if (hasSkipped) yield toMessage(previousTimestamp ?? timestamp, streamOfNotices(options), skipNotice)
     hasSkipped = false
     previousTimestamp = timestamp
     // Before the count below, because a position counts only the lines that were sent.
@@ -83,6 +74,28 @@ export async function* logMessages(
       yield toMessage(timestamp, stream, line.subarray(start, start + logMessageBytesMax))
     }
   }
+}
+
+/** The line that stands for a log that cannot be read. Without it, the task would seem to have written nothing. */
+export function noticeOfFailure(task: LogOrigin, options: LogOptions, reason: string, nowMs: number): LogMessage {
+  const text = Buffer.from(`skep: cannot read the log of this task: ${reason}\n`)
+  return messageMaker(task, options)(rfc3339(nowMs), streamOfNotices(options), text.subarray(0, logMessageBytesMax))
+}
+
+const streamOfNotices = ({ stderr }: LogOptions): LogMessage['stream'] => (stderr ? 'stderr' : 'stdout')
+
+function messageMaker(task: LogOrigin, options: LogOptions, details?: string) {
+  return (timestamp: string, stream: LogMessage['stream'], data: Uint8Array): LogMessage => ({
+    serviceId: task.serviceId,
+    taskId: task.id,
+    nodeId: task.nodeId,
+    timestampMs: timestampMs(timestamp),
+    timestamp,
+    stream,
+    data,
+    ...(options.details && details && { details }),
+    ...(options.removed && { slot: shownSlot(task) }),
+  })
 }
 
 /** The engine prefixes each line with a time in RFC 3339 and a space. */

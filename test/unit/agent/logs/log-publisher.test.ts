@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { LogPublisher } from '#agent/logs/log-publisher.js'
 import { containerName, TaskLabel } from '#agent/executor/container-spec.js'
+import { conflict, notFound } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { Queue } from '#base/queue.js'
 import type { LogMessage } from '#model/control.js'
@@ -156,6 +157,26 @@ describe('logs of tasks', () => {
       lines().map(({ details }) => details),
       ['MODE=prod'],
     )
+  })
+
+  it('say why a log cannot be read, unless its task was just removed', async () => {
+    tasks = [await withLog('t1', 'one'), await withLog('t2', 'two'), await withLog('t3', 'three')]
+    const failures = new Map([
+      ['web.2.t2', conflict('configured logging driver does not support reading')],
+      ['web.3.t3', notFound('no such container')],
+    ])
+    const read = engine.logs.bind(engine)
+    engine.logs = (ref, ...rest) => {
+      const failure = failures.get(ref)
+      return failure ? Promise.reject(failure) : read(ref, ...rest)
+    }
+    subscribe({})
+    await eventually('the end', () => ended.length === 1)
+    assert.deepEqual(texts(), [
+      't1 one',
+      't2 skep: cannot read the log of this task: configured logging driver does not support reading',
+    ])
+    assert.equal(lines().find(({ taskId }) => taskId === 't2')?.stream, 'stderr')
   })
 
   it('come in batches', async () => {
