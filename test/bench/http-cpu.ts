@@ -103,6 +103,8 @@ async function benchHaproxy(
   }
   try {
     const own = await startSkep('skep', [daemon])
+    // The other HAProxys take the format of the log from its configuration.
+    await waitForProxy(own)
     const { lab } = own
     const host = lab.host(1)
     const address = await startContainer(host)
@@ -143,7 +145,7 @@ async function benchHaproxy(
         pids: start(traefikPath, traefikArgs(lab, address), 'traefik.log'),
       })
     else context.say('http-cpu: Traefik is missing; scripts/setup.sh --bench installs it where micromamba exists')
-    for (const proxy of [own, ...others, reconnecting]) await waitForProxy(proxy)
+    for (const proxy of [...others, reconnecting]) await waitForProxy(proxy)
     await eventually('HAProxy writes its log', () => statSync(join(lab.folder, 'haproxy.log')).size > 0)
 
     // The first requests also compile skepd's code for the log.
