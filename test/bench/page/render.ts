@@ -28,7 +28,7 @@ export function renderPage(run: PageRun): string {
   const lossesAbove = listOrchestratorLosses(run)
   const page = joinBlocks(
     '# Performance',
-    'One run of this command wrote this page. It needs root, and takes about 40 minutes:',
+    'This command wrote this page. It needs root, and takes about 40 minutes:',
     '```sh\nnpm run bench -- --page\n```',
     renderGaps(run),
     renderOrchestrators(run),
