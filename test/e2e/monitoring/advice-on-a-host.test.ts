@@ -353,7 +353,8 @@ describe('the advice on a swarm of one host', function () {
     })
     const failures: string[] = []
     for (const line of new Set(lines)) {
-      const words = splitWords(line === 'service stats' ? `${line} --no-stream` : line)
+      // A command that streams would never end.
+      const words = splitWords(line === 'service stats' ? `${line} --no-stream` : line.replace(' --follow', ''))
       const { code, stdout, stderr } = await (words[0] === 'context' ? asUser(words) : host.trySkep(...words))
       // A plan with changes exits with 2, and a report with 1 if it has found a problem.
       const hasReport = code === 1 && stderr === '' && /^ +PROBLEM /m.test(stdout)
