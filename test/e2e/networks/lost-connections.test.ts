@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { readFileSync } from 'node:fs'
 import { must } from '#base/assert.js'
 import { powerCut } from '../../lab/faults.js'
 import type { Lab } from '../../lab/lab.js'
@@ -62,6 +63,10 @@ describe('clients that only wait for a task on another host', function () {
   it('keep their connections over a restart of the leader, and while the daemon of that host is dead', async () => {
     await near.restart()
     await waitForState('Ready')
+    // A node that has never answered this daemon may only have a closed port, so its silence would prove nothing.
+    await eventually('the new daemon has reached the other host', () =>
+      readFileSync(near.logPath, 'utf8').split('skepd starts').at(-1)?.includes('a node answers on the data path'),
+    )
     await far.kill9()
     await waitForState('Down')
     await far.startDaemon()
