@@ -40,6 +40,18 @@ withPrograms(describe, 'haproxy')('the access log and the request figures of a p
       const all = await entries()
       return all.length === count && all
     })
+  /**
+   * A thread of HAProxy writes its line after the client has the answer. Without a wait, the next request's line may come
+   * first, or be dropped while the other is written.
+   */
+  async function logInOrder(requests: readonly (() => Promise<unknown>)[]): Promise<HttpLogEntry[]> {
+    let all = await entries()
+    for (const request of requests) {
+      await request()
+      all = await waitForEntries(all.length + 1)
+    }
+    return all
+  }
   const openRequests = async (meter: RequestMeter): Promise<string> =>
     (await meter.measure()).loads
       .flatMap((load) => (load.open > 0 ? `${load.serviceId}/${load.taskId} ${load.open}` : []))
@@ -68,10 +80,11 @@ withPrograms(describe, 'haproxy')('the access log and the request figures of a p
   afterEach(() => proxy.close())
 
   it('logs each request without its query, and selects by service, name, route, time and number', async () => {
-    await proxy.request('a.test/api/x?token=1', { method: 'POST', body: 'abc' })
-    await proxy.request('a.test/fail')
-    await proxy.request('b.test/')
-    const all = await waitForEntries(3)
+    const all = await logInOrder([
+      () => proxy.request('a.test/api/x?token=1', { method: 'POST', body: 'abc' }),
+      () => proxy.request('a.test/fail'),
+      () => proxy.request('b.test/'),
+    ])
     assert.deepEqual(
       all.map((e) => [e.Client, e.Method, e.Host, e.Path, e.Status, e.Route, e.ServiceID, e.TaskID]),
       [
@@ -96,10 +109,11 @@ withPrograms(describe, 'haproxy')('the access log and the request figures of a p
       socket.write(`GET ${path} HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`, 'latin1')
       return text(socket)
     }
-    await send('/', 'x\x1b[2J y\x9b')
-    await send('/\x1b[2J', 'a.test')
-    await send(`/${'x'.repeat(5_000)}`, 'a.test')
-    const [host, path, long] = await waitForEntries(3)
+    const [host, path, long] = await logInOrder([
+      () => send('/', 'x\x1b[2J y\x9b'),
+      () => send('/\x1b[2J', 'a.test'),
+      () => send(`/${'x'.repeat(5_000)}`, 'a.test'),
+    ])
     // HAProxy 3.0 refuses such a name, and logs none.
     assert.equal(host?.Host, host?.Status === 400 ? '' : 'x\\u001b[2j y\\u009b')
     assert.match(Object.values(path ?? {}).join(), /^[ -~]+$/)
@@ -108,11 +122,9 @@ withPrograms(describe, 'haproxy')('the access log and the request figures of a p
 
   it("counts by route and task, with the proxy's own errors, and reports nothing for idle routes", async () => {
     const meter = newMeter()
-    for (const path of ['/', '/fail', '/api']) await proxy.request(`a.test${path}`)
+    await logInOrder(['/', '/fail', '/api'].map((path) => () => proxy.request(`a.test${path}`)))
     await proxy.apply({ tasks: new Map() })
-    await proxy.request('a.test/')
-    await proxy.request('unknown.test/')
-    await waitForEntries(5)
+    await logInOrder(['a.test/', 'unknown.test/'].map((url) => () => proxy.request(url)))
     await proxy.clock.advance(4_000)
     const { counts, loads } = await meter.measure()
     assert.deepEqual(
@@ -162,8 +174,8 @@ withPrograms(describe, 'haproxy')('the access log and the request figures of a p
     streams.push(proxy.request('a.test/stream'))
     await eventually('the task has both requests', () => open.length === 2)
     await eventually('both are open', async () => (await openRequests(meter)) === 'web/one 2')
-    for (const response of open) response.end()
-    await Promise.all([...streams, waitForEntries(2)])
+    await logInOrder(open.map((response) => async () => response.end()))
+    await Promise.all(streams)
     await eventually('none is open', async () => (await openRequests(meter)) === '')
   })
 
