@@ -6,7 +6,8 @@ import type { NetworkChange } from '#wire/services/dispatcher-service.js'
 import type { ReadTx } from '../store/store.js'
 import { AssignmentSequence, type SetMessage } from './assignment-messages.js'
 import { isProxyEndpoint } from './http-table.js'
-import { overlaysOf, type NetworkTables, type TableChange } from './network-tables.js'
+import { overlaysOf } from './network-rows.js'
+import type { NetworkTables, TableChange } from './network-tables.js'
 
 /** The most sequence numbers remembered for a node that does not acknowledge. */
 const sentMax = 1_000

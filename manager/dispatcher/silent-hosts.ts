@@ -8,7 +8,7 @@ import { questions } from '#model/questions/questions.js'
 import type { HostPort, ProbeHost } from '#model/hosts/unreachable-host.js'
 import type { Store } from '../store/store.js'
 import { judgeHost, unansweredProbesMin } from './host-verdict.js'
-import { peerOf } from './network-tables.js'
+import { peerOf } from './network-rows.js'
 import type { ProbeNode } from './restarting-nodes.js'
 
 export interface SilentHostsDeps extends AskDeps {

@@ -5,7 +5,7 @@ import { delay, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { NodeState, type Node } from '#model/node.js'
 import { managerCall } from '#agent/network/probe/data-path-probe.js'
-import { peerOf } from '#manager/dispatcher/network-tables.js'
+import { peerOf } from '#manager/dispatcher/network-rows.js'
 import type { Manager } from '#manager/manager.js'
 
 const callPeriodMs = 2_000

@@ -14,7 +14,7 @@ import { ClusterTables, type ClusterNetwork } from '#agent/network/tables/cluste
 import { traceService } from '#agent/network/trace/trace.js'
 import { isOpenProblem, type Problem } from '#model/monitoring/problem.js'
 import type { NetworkController } from '#engine/network/controller.js'
-import { endpointsOf, peerOf, servicesOf } from '#manager/dispatcher/network-tables.js'
+import { endpointsOf, peerOf, servicesOf } from '#manager/dispatcher/network-rows.js'
 import { addressPrefix } from '#model/networks/port-access.js'
 
 export interface ClusterViewDeps {

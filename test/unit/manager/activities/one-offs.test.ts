@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
-import { servicesOf } from '#manager/dispatcher/network-tables.js'
+import { servicesOf } from '#manager/dispatcher/network-rows.js'
 import { detachedKeptMs, oneOffExpiryMs, type OneOff } from '#model/jobs/one-off.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'

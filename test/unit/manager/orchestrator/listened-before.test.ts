@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
-import { servicesOf } from '#manager/dispatcher/network-tables.js'
+import { servicesOf } from '#manager/dispatcher/network-rows.js'
 import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { AnsweredPages, Task, TaskStatus } from '#model/task.js'

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { endpointsOf } from '#manager/dispatcher/network-tables.js'
+import { endpointsOf } from '#manager/dispatcher/network-rows.js'
 import { newestContainerField } from '#model/containers/container-spec.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
 import type { ServiceSpec, UpdateConfig } from '#model/service.js'
