@@ -89,7 +89,15 @@ const exec = composeVerb({
   },
   onStack: 'tasks',
   async run({ context, args: [service = '', ...command], flags, stack }) {
-    const { id } = await oneContainer(context, service, { index: flags.index, stack })
+    const { index } = flags
+    const { id } = stack
+      ? await (await import('../../compose/on-stack/new-version.js')).chooseTaskForCommand(
+          context,
+          stack,
+          service,
+          index,
+        )
+      : await oneContainer(context, service, { index })
     if (isDryRun(context)) return 0
     const wantsTty = flags.tty && !flags['no-tty'] && !flags['no-TTY'] && !flags.detach
     const tty = wantsTty && context.stdin.isTTY === true && context.stdout.isTTY === true

@@ -38,14 +38,15 @@ export const exec = verb({
       ref,
       () => runExec(context, ref, command, flags),
       async ({ service, own }) => {
+        const { chooseTaskForCommand } = await import('../../compose/on-stack/new-version.js')
         const task = own
-          ? (await (await import('../../compose/on-stack/tasks.js')).runningTasks(context, own.stack, own.key))[0]?.id
+          ? (await chooseTaskForCommand(context, own.stack, own.key)).id
           : await pickTask(context, service.Spec?.Name ?? ref)
         const interactive = flags.interactive || !given.has('interactive')
         const wantsTty = given.has('tty') ? flags.tty : !given.has('interactive') && !flags.detach
         // A terminal would change the bytes of a dump on their way in or out.
         const tty = wantsTty && context.stdin.isTTY === true && context.stdout.isTTY === true
-        return runExec(context, task ?? ref, command, { ...flags, interactive, tty })
+        return runExec(context, task, command, { ...flags, interactive, tty })
       },
     ),
 })
