@@ -154,6 +154,18 @@ describe('a shipped directory that a program writes to', function () {
     assert.match(await deploy('--yes'), /^0 /)
   })
 
+  it('is read-only as a single file, and takes writes with the setting that the plan names', async () => {
+    const notes = quickService({ volumes: ['./notes.json:/notes.json'] })
+    write({ 'compose.yml': { services: { ...services, notes } }, 'notes.json': 'first ' })
+    assert.match(await deploy('--yes'), /^0 [^]*If a program writes to it, set "x-paths: \{\.\/notes\.json: volume\}"/)
+    await assert.rejects(inTask('shop_notes', 'echo second >>/notes.json'), /Read-only file system/)
+    write({ 'compose.yml': { services: { ...services, notes }, 'x-paths': { './notes.json': 'volume' } } })
+    assert.match(await deploy('--yes'), /^0 /)
+    assert.equal(await inTask('shop_notes', 'echo second >>/notes.json; cat /notes.json'), 'first second')
+    write({ 'compose.yml': { services } })
+    assert.match(await deploy('--yes'), /^0 /)
+  })
+
   it('knows its files after a move and after the restore of a backup', async () => {
     const pathOf = (name: string): string => join(lab.folder, name)
     await createCheapRepository(pathOf('repository'))

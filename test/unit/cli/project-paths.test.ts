@@ -365,7 +365,7 @@ describe("the paths of a stack's project", () => {
       const first = await place(written)
       const lines = [
         './a is shipped into the volume shop_a, which keeps what is written there (in git)',
-        './b is shipped, read-only (in git)',
+        './b is shipped, read-only (in git). If a program writes to it, set "x-paths: {./b: volume}"',
         './db is the volume shop_db (it is missing here)',
       ]
       assert.deepEqual(first.plan.listNotes().slice(0, 3), lines)

@@ -2,6 +2,7 @@ import { adviseVolume } from '#model/data/path-gap.js'
 import type { StackDataJson } from '#model/stacks/project-paths.js'
 import { isMissingFile } from './classify.js'
 import { describeAmount, type FirstCopy } from './copy-in.js'
+import { isSettingsFile } from './file-names.js'
 import { settingText } from './path-setting.js'
 import { hasData, writersOf, type ProjectPath } from './project-path.js'
 
@@ -27,6 +28,7 @@ export function describePath(path: ProjectPath, copy: FirstCopy | undefined, dat
   const isUnused = kind === 'volume' && !copy && hasData(path)
   const rest = [
     ...(whyReadOnly === undefined ? [] : [`Writes fail, because ${whyReadOnly}`]),
+    ...(mayBeData(path) ? [`If a program writes to it, set "${settingText(written, 'volume')}"`] : []),
     ...(isUnused ? [`The contents on this machine are not used${adviseOnUnused(path)}`] : []),
   ]
   const line = [`${written} ${what} (${reason})`, ...news, ...rest].join('. ')
@@ -44,6 +46,12 @@ export function describeCostOfWrites(paths: readonly ProjectPath[]): string[] {
 function describeShipped(path: ProjectPath): string {
   if (path.volume) return `is shipped into the volume ${path.volume.name}, which keeps what is written there`
   return `is shipped${writersOf(path).length > 0 ? ', read-only' : ''}`
+}
+
+/** Whether a file is read-only although it has no `:ro`, and its name does not tell that it has settings. */
+function mayBeData(path: ProjectPath): boolean {
+  const names = [path.written, ...path.mounts.map(({ target }) => target)]
+  return path.kind === 'ship' && path.found === 'file' && writersOf(path).length > 0 && !names.some(isSettingsFile)
 }
 
 function adviseOnUnused(path: ProjectPath): string {
