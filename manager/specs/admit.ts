@@ -19,7 +19,7 @@ import { closedPortWarnings } from './rules/closed-ports.js'
 import { checkCopyLabels } from './copies.js'
 import { dockerSocketWarnings } from './docker-socket.js'
 import { withoutExternalVolumeLabels } from './external-volumes.js'
-import { checkFeatures, checkTiedNodes } from './features.js'
+import { checkFeatures, checkProxies, checkTiedNodes } from './features.js'
 import { followWarnings } from './followed-images.js'
 import { hostnameWarnings } from './hostnames.js'
 import { routeFormChecks, routeSecretChecks, routeWarnings } from './http-routes.js'
@@ -81,6 +81,7 @@ const fitChecks: readonly Check[] = [
   checkScheduleRemoval,
   checkFeatures,
   checkTiedNodes,
+  checkProxies,
 ]
 
 /** Every spec passes these, in this order. */
