@@ -74,6 +74,7 @@ import { rivalFindings } from './rival-findings.js'
 import { raiseIfInUse, runtimeFindings } from './runtime-findings.js'
 import { withSiteFindings } from './site-findings.js'
 import { snapshotFindings } from './snapshot-findings.js'
+import { StrayDatabases } from './stray-databases.js'
 import { subnetFindings } from './subnet-findings.js'
 import { listMeshPorts, listProxyPorts } from './served-ports.js'
 import { swarmReport } from './swarm-report.js'
@@ -115,6 +116,7 @@ const membershipProblem = (message: string, remedy?: string, key?: string): Find
 export class Doctor {
   private readonly disks: DiskWatch
   private readonly backupPlaces: BackupPlaces
+  private readonly strayDatabases: StrayDatabases
 
   constructor(private readonly deps: DoctorDeps) {
     const { config, parts, swarm, clock } = deps
@@ -127,6 +129,8 @@ export class Doctor {
         ),
       clock,
     })
+    const findUpper = (id: string): string | undefined => parts.engine.context.rootfs.writable(id)?.upper
+    this.strayDatabases = new StrayDatabases({ findUpper, clock })
     this.disks = new DiskWatch({
       dataRoot: config['data-root'],
       execRoot: config['exec-root'],
@@ -345,6 +349,7 @@ export class Doctor {
         ...(membership.managerFailure === '' ? [] : [membershipProblem(asSentence(membership.managerFailure))]),
       )
       findings.push(...this.listUnsaved(report.Hostname))
+      findings.push(...(await this.strayDatabases.listFindings(parts.engine.all())))
       if (membership.manager && !this.deps.swarmSchedule.status())
         findings.push(
           ...this.deps.lastSwarmBackup.listFindings(membership.manager.store.view(), membership.identity.nodeId),

@@ -1,5 +1,5 @@
 import { defaultDataPath, describeDataPathFault } from '#manager/monitoring/problems/data-path-fault.js'
-import { isAboutUnsavedContainer } from '#manager/monitoring/problems/unsaved-review.js'
+import { isAboutUnsavedData } from '#manager/monitoring/problems/unsaved-review.js'
 import { usedByContainerKey } from '#model/data/volume-loss.js'
 import type { Finding, HostReport } from '#model/monitoring/doctor-report.js'
 import type { Node } from '#model/node.js'
@@ -15,9 +15,7 @@ interface WorkerFacts {
 
 /** The report that a worker gives its own user, without the managers' review. */
 export function workerReport(report: HostReport, facts: WorkerFacts): HostReport {
-  const own = report.Findings.filter((one) => !isAboutUnsavedContainer(one)).map((finding) =>
-    reviewLoss(finding, facts),
-  )
+  const own = report.Findings.filter((one) => !isAboutUnsavedData(one)).map((finding) => reviewLoss(finding, facts))
   return { ...report, Findings: [...own, ...dataPathFindings(report, facts)] }
 }
 

@@ -105,6 +105,17 @@ describe('a slow start in a stack with data', function () {
     await host.skep(...writeVersion(serving))
   })
 
+  it("runs a script's next command in the new version, which answers only after that command", async () => {
+    const script = 'sleep 1; until test -e /migrated; do sleep 0.2; done; exec httpd -f -h /data'
+    const words = writeVersion(script, { environment: { VERSION: 'next' } })
+    assert.equal((await host.trySkep(...words, '--timeout', '1ms')).code, 124)
+    const migrate = ['sh', '-c', 'touch /migrated; echo $VERSION']
+    assert.equal(await host.skep('compose', '-p', 'shop', 'exec', 'app', ...migrate), 'next')
+    await host.skep(...words)
+    assert.equal((await host.http(`http://${host.ipv4}:8000/`)).body, 'one\n')
+    await host.skep(...writeVersion(serving))
+  })
+
   it('asks before it drops a small database that lies beside the volume', async () => {
     const create = 'printf "SQLite format 3" >/notes.db && truncate -s 4096 /notes.db'
     await host.skep('service', 'exec', 'shop_app', 'sh', '-c', create)
@@ -112,6 +123,14 @@ describe('a slow start in a stack with data', function () {
     const { code, stdout, stderr } = await host.trySkep(...words)
     assert.equal(code, 1, stdout + stderr)
     assert.match(stdout + stderr, /with the database \/notes.db, [^]*Nothing was changed/)
+  })
+
+  it('warns of that database in the status, unless the stack wants no backups', async () => {
+    const isReported = async (): Promise<boolean> =>
+      /shop_app keeps the database \/notes.db outside its volumes/.test((await host.trySkep('status', 'shop')).stdout)
+    await eventually('status has the warning', isReported, { ...patiently, everyMs: 3_000 })
+    await host.skep('service', 'update', '--detach', '--label-add', 'skep.backup=off', 'shop_app')
+    assert.equal(await isReported(), false)
   })
 
   it('serves although it never becomes healthy outside a deployment, and is a problem with the end of its log', async () => {

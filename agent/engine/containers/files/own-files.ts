@@ -15,8 +15,12 @@ export interface OwnFilesDeps {
   clock: Pick<Clock, 'monotonicMs'>
 }
 
-/** Programs expect to lose what is in these. A warning about them would come with every deployment, and hide the next. */
-const scratch = /^(tmp|run|var\/(tmp|run|cache|log))$|(^|\/)(__pycache__|\.cache)$/
+/**
+ * Programs expect to lose what is in these. A warning about them would come with every deployment, and hide the next.
+ * Package managers, and the NSS library in `.pki`, keep databases that they make anew.
+ */
+const scratch =
+  /^(tmp|run|var\/(tmp|run|cache|log|lib\/(rpm|dnf))|usr\/lib\/sysimage)$|(^|\/)(__pycache__|\.cache|\.pki)$/
 const entriesMax = 20_000
 const directoryLengthMax = 200
 /** The share of the files that a subdirectory needs to be named in place of its parent. */

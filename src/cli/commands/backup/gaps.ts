@@ -3,10 +3,12 @@ import type { Finding } from '#model/monitoring/doctor-report.js'
 import type { Context } from '../../context.js'
 import { escapeInLines } from '../../terminal-text.js'
 
+const gapCodes = new Set<Finding['Code']>(['backup-missing', 'container-backup-missing', 'database-outside-volumes'])
+
 /** Prints doctor's warnings about all that a new host would still lack. */
 export async function warnOfGaps({ api, stderr }: Context): Promise<void> {
   const warn = (text: string): void => void stderr.write(escapeInLines(`WARNING: ${text}\n`))
-  const isGap = ({ Code }: Finding): boolean => Code === 'backup-missing' || Code === 'container-backup-missing'
+  const isGap = ({ Code }: Finding): boolean => gapCodes.has(Code)
   try {
     const { Hosts, Services = [] } = await api.system.doctor()
     const ofHosts = Hosts.flatMap(({ Hostname, Findings }) =>

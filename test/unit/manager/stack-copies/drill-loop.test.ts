@@ -144,6 +144,21 @@ describe('the test of a backup', () => {
     await swarm.assertClean()
   })
 
+  it('fails if the stack has a database outside its volumes, unless the check of that service is off', async () => {
+    const drillWith = async (labels: Record<string, string>): Promise<string> => {
+      await using swarm = await DrilledSwarm.start({ db: { labels } })
+      swarm.strayDatabase = '/app/notes.db'
+      const { outcome, message } = await swarm.drill()
+      await swarm.assertClean()
+      return `${outcome} ${message}`
+    }
+    assert.match(
+      await drillWith({}),
+      /^failed The backup lacks the database \/app\/notes.db of db, .* volume at \/app,/,
+    )
+    assert.match(await drillWith({ 'skep.backup.check': 'off' }), /^passed/)
+  })
+
   it('fails without the repository, and keeps that result when the next test has no room', async () => {
     await using swarm = await DrilledSwarm.start({ db: reserving(9) })
     swarm.catalog.failure = unavailable('the repository does not answer')
