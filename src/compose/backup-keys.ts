@@ -5,7 +5,7 @@
 import { invalid, messageOf } from '#base/errors.js'
 import { own } from '#base/own.js'
 import { closest } from '#base/suggest.js'
-import { BackupLabel, scheduleOff } from '#model/data/backup-labels.js'
+import { BackupLabel, scheduleOff, type Labels } from '#model/data/backup-labels.js'
 import { partWithin } from '#model/data/directory-move.js'
 import { cleanPath } from '#model/data/task-data.js'
 import {
@@ -14,6 +14,7 @@ import {
   defaultTestSchedule,
   parseBackupSchedule,
 } from '#model/settings/backup-settings.js'
+import { valueOf } from '#model/settings/setting.js'
 import { respellBackupSchedule } from '#model/settings/spelling.js'
 import type { VolumeMount } from './mounts.js'
 import { absolutePath } from './paths.js'
@@ -85,7 +86,7 @@ export function withBackupLabels<File extends ComposeFile>(file: File): File {
   return { ...labelled, ...(file.volumes && { volumes: Object.fromEntries(volumes) }) }
 }
 
-/** Adds labels to the services. Those that the file has written itself win. */
+/** Adds labels to the services. Those that the file has written itself win, and in a label with paths they do so path by path. */
 export function withServiceLabels<File extends ComposeFile>(
   file: File,
   makeLabels: (service: Service) => Record<string, string>,
@@ -93,12 +94,19 @@ export function withServiceLabels<File extends ComposeFile>(
   const services = Object.entries(file.services ?? {}).map(([name, service]) => {
     const added = makeLabels(service)
     if (Object.keys(added).length === 0) return [name, service] as const
-    return [
-      name,
-      { ...service, deploy: { ...service.deploy, labels: { ...added, ...service.deploy?.labels } } },
-    ] as const
+    const written = service.deploy?.labels
+    const labels = { ...added, ...written, ...joinPaths(added, written) }
+    return [name, { ...service, deploy: { ...service.deploy, labels } }] as const
   })
   return { ...file, services: Object.fromEntries(services) }
+}
+
+function joinPaths(added: Labels, written: Labels | undefined): Labels {
+  const joined = [backupSettings.paths, backupSettings.snapshotPaths].flatMap((setting) => {
+    const [first, second] = [valueOf(setting, added), valueOf(setting, written)]
+    return first && second ? [[setting.label, JSON.stringify(Object.fromEntries([...first, ...second]))] as const] : []
+  })
+  return Object.fromEntries(joined)
 }
 
 /** A sentence for each `x-backup` that seems to be meant for skep, and has no effect. */

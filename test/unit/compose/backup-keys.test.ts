@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { withBackupLabels } from '#compose/backup-keys.js'
 import { loadStackFile, type StackFile } from '#cli/stack/load.js'
 import { ignoredSettingKeys } from '#compose/setting-keys.js'
 
@@ -33,6 +34,13 @@ describe('the key x-backup', () => {
     for (const { deploy } of Object.values(file.services))
       assert.deepEqual(deploy?.labels, { 'skep.backup.paths': '{"/app/tmp":"off"}' })
     assert.deepEqual(ignoredSettingKeys(file), ['x-backup.paths names /project/app/db, which no service binds'])
+  })
+
+  it("keeps its paths beside those of a service's own label", () => {
+    const volumes = [{ type: 'bind', source: '/media', target: '/m' }] as const
+    const web = { volumes: [...volumes], deploy: { labels: { 'skep.backup.paths': '{"/cache.db":"off"}' } } }
+    const { services } = withBackupLabels({ services: { web }, 'x-backup': { paths: { '/media': '@hourly' } } })
+    assert.equal(services.web.deploy.labels['skep.backup.paths'], '{"/m":"@hourly","/cache.db":"off"}')
   })
 
   it('refuses a wrong schedule, and warns of a misspelt key', async () => {
