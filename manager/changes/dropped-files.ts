@@ -1,9 +1,9 @@
 /* Warns in a plan of the files that replaced tasks have written outside their volumes, and that their successors will lack. */
-import { adviseOnOwnFiles, describeAmount, weighFiles, type OwnFiles } from '#model/data/own-files.js'
+import { adviseOnDatabase, adviseOnOwnFiles, describeAmount, weighFiles, type OwnFiles } from '#model/data/own-files.js'
 import type { AskDeps } from '#model/questions/question.js'
 import { handsDownFiles, isSameContainer } from '#model/services/replica-files.js'
 import type { PlannedChange } from '#model/stacks/change-plan.js'
-import { isExamined, type Task } from '#model/task.js'
+import { isExamined, taskName, type Task } from '#model/task.js'
 import { askForOwnFiles } from '../data/rules/own-files.js'
 import { matchesPlacement } from '../orchestrator/rules/placement.js'
 import type { ReadTx } from '../store/store.js'
@@ -37,19 +37,21 @@ export async function warnOfDroppedFiles(
   losing: readonly Task[],
 ): Promise<PlannedChange[]> {
   const found = [...(await askForOwnFiles(deps, tx, losing))].sort(
-    ([, a], [, b]) => Number(b.database !== '') - Number(a.database !== '') || weighFiles(b) - weighFiles(a),
+    ([, a], [, b]) => b.databases.length - a.databases.length || weighFiles(b) - weighFiles(a),
   )
   return changes.map((change) => {
     const worst = change.kind === 'service' && found.find(([task]) => task.serviceAnnotations.name === change.name)
     if (!worst) return change
     const warnings = [...change.warnings, explainLoss(...worst)]
-    return { ...change, warnings, ...(worst[1].database !== '' && { risksData: true }) }
+    return { ...change, warnings, ...(worst[1].databases.length > 0 && { risksData: true }) }
   })
 }
 
-function explainLoss({ serviceAnnotations: { name }, slot }: Task, files: OwnFiles): string {
-  const replica = slot > 0 ? `${name}.${slot}` : name
+function explainLoss(task: Task, files: OwnFiles): string {
+  const { name } = task.serviceAnnotations
+  const replica = task.slot > 0 ? `${name}.${task.slot}` : name
+  const [database] = files.databases
   const loss = `this drops ${describeAmount(files)} that ${replica} has written outside its volumes`
-  if (files.database === '') return `${loss}, mostly in ${files.directory}. ${adviseOnOwnFiles(files)}`
-  return `${loss}. No snapshot or backup has them, so first save them with "skep cp". ${adviseOnOwnFiles(files)}`
+  if (database === undefined) return `${loss}, mostly in ${files.directory}. ${adviseOnOwnFiles(files)}`
+  return `${loss}. No snapshot or backup has that database. ${adviseOnDatabase(taskName(task), database)}`
 }

@@ -1,4 +1,5 @@
 import type { Finding } from '#model/monitoring/doctor-report.js'
+import { isCache } from '../../data/rules/own-files.js'
 import { findBackupPlace } from '../../stack-copies/rules/place.js'
 import { wantsBackups } from '../../stack-copies/rules/policy.js'
 import type { ReadTx } from '../../store/store.js'
@@ -19,9 +20,9 @@ export function reviewUnsaved(tx: ReadTx, given: NodeAnswers): NodeAnswers {
   return answers
 }
 
-function counts(tx: ReadTx, { Code, Subject }: Finding): boolean {
+function counts(tx: ReadTx, { Code, Subject, Key = '' }: Finding): boolean {
   // Until the swarm has backups, being a service would not protect a container.
   if (Code === 'container-backup-missing') return findBackupPlace(tx) !== undefined
   const service = tx.get('service', Subject?.ID ?? '')
-  return service !== undefined && wantsBackups(tx, service)
+  return service !== undefined && !isCache(service.spec, Key) && wantsBackups(tx, service)
 }

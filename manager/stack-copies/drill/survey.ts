@@ -4,10 +4,11 @@ import { leftOutReasons } from '#model/backups/left-out.js'
 import { listAllGroups, type LeftOut, type StackDescription } from '#model/backups/stack-backup.js'
 import { isDatabaseDirectory } from '#model/data/data-writer.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
-import { adviseOnOwnFiles } from '#model/data/own-files.js'
+import { adviseOnDatabase } from '#model/data/own-files.js'
 import type { AskDeps } from '#model/questions/question.js'
 import { isSkippedByDrills } from '#model/settings/backup-settings.js'
 import { shortName } from '#model/stacks/stack.js'
+import { taskName } from '#model/task.js'
 import { askForOwnFiles } from '../../data/rules/own-files.js'
 import type { LoopDeps } from '../../store/store-loop.js'
 import { renameStack } from '../rules/copy/rename-stack.js'
@@ -95,11 +96,12 @@ export async function findStrayDatabase(
     view,
     services.flatMap((service) => listRunningTasks(view, service)),
   )
-  const [task, files] = [...found].find(([, { database }]) => database !== '') ?? []
-  if (!task || !files) return undefined
+  const [task, files] = [...found].find(([, { databases }]) => databases.length > 0) ?? []
+  const [path] = files?.databases ?? []
+  if (!task || path === undefined) return undefined
   const name = shortName(stack, task.serviceAnnotations.name)
   return failed(
-    `The backup lacks the database ${files.database} of ${name}, because it is outside the volumes. Save it with "skep cp". ${adviseOnOwnFiles(files)}, copy it back, and make a new backup.`,
+    `The backup lacks the database ${path} of ${name}, because it is outside the volumes. ${adviseOnDatabase(taskName(task), path)}`,
   )
 }
 

@@ -1,7 +1,7 @@
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import type { Container } from '#engine/containers/container.js'
 import { findOwnFiles, type OwnFilesDeps } from '#engine/containers/files/own-files.js'
-import { adviseOnOwnFiles, ownFilesContainersMax, type OwnFiles } from '#model/data/own-files.js'
+import { adviseOnDatabase, ownFilesContainersMax } from '#model/data/own-files.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 
@@ -9,34 +9,26 @@ type Examined = Pick<Container, 'id' | 'isUp' | 'record'>
 
 /** A host examines itself every few seconds, which is too often to read the containers' directories. */
 const searchEveryMs = 60_000
-const servicesMax = 10
+const findingsMax = 30
 
 /** Finds the databases that tasks keep outside their volumes, as after a typing error in a mount's target. */
 export class StrayDatabases {
   /** The last search of each container that runs a task. */
-  private readonly searches = new Map<string, { atMs: number; found: OwnFiles | undefined }>()
+  private readonly searches = new Map<string, { atMs: number; databases: readonly string[] }>()
 
   constructor(private readonly deps: OwnFilesDeps) {}
 
-  /** One finding for each service. The managers drop those of services that want no backups. */
+  /** One finding for each database of a service. The managers drop those of which nobody wants a backup. */
   async listFindings(containers: readonly Examined[]): Promise<Finding[]> {
     const ofTasks = containers.filter(({ isUp, record }) => isUp && record.config.Labels?.[TaskLabel.serviceId])
     await this.search(new Set(ofTasks.map(({ id }) => id)))
-    const byService = new Map<string, Finding>()
+    const findings = new Map<string, Finding>()
     for (const { id, record } of ofTasks) {
-      const found = this.searches.get(id)?.found
-      if (!found) continue
-      const { [TaskLabel.serviceId]: serviceId = '', [TaskLabel.serviceName]: name = '' } = record.config.Labels ?? {}
-      byService.set(serviceId, {
-        Check: problemCodes['database-outside-volumes'].check,
-        Level: 'warning',
-        Code: 'database-outside-volumes',
-        Subject: { Kind: 'service', ID: serviceId, Name: name },
-        Message: `${name} keeps the database ${found.database} outside its volumes. No backup has it, and the next update drops it.`,
-        Remedy: `Save it with "skep cp". ${adviseOnOwnFiles(found)}, and copy it back.`,
-      })
+      const labels = record.config.Labels ?? {}
+      for (const path of this.searches.get(id)?.databases ?? [])
+        findings.set(`${labels[TaskLabel.serviceId]} ${path}`, findingOf(labels, path))
     }
-    return [...byService.values()].slice(0, servicesMax)
+    return [...findings.values()].slice(0, findingsMax)
   }
 
   /** Searches some of the containers that are due, beginning with those that have waited longest. */
@@ -53,8 +45,21 @@ export class StrayDatabases {
     for (const id of due) {
       const files = results.find(({ containerId }) => containerId === id)
       // A search that has run out of time does not prove that a known database is gone.
-      const known = files?.isPartial ? this.searches.get(id)?.found : undefined
-      this.searches.set(id, { atMs: nowMs, found: files?.database ? files : known })
+      const known = (files?.isPartial && this.searches.get(id)?.databases) || []
+      this.searches.set(id, { atMs: nowMs, databases: files?.databases.length ? files.databases : known })
     }
+  }
+}
+
+function findingOf(labels: Readonly<Record<string, string>>, path: string): Finding {
+  const { [TaskLabel.serviceId]: id = '', [TaskLabel.serviceName]: name = '', [TaskLabel.taskName]: task = '' } = labels
+  return {
+    Check: problemCodes['database-outside-volumes'].check,
+    Level: 'warning',
+    Code: 'database-outside-volumes',
+    Subject: { Kind: 'service', ID: id, Name: name },
+    Key: path,
+    Message: `${name} keeps the database ${path} outside its volumes. No backup has it, and the next update drops it.`,
+    Remedy: adviseOnDatabase(task, path),
   }
 }

@@ -1,5 +1,8 @@
 /* The files that a container has written outside its volumes. An update or a move to another node leaves them behind. */
 import { humanSize } from '#base/byte-size.js'
+import { joinWords } from '#base/words.js'
+import { backupSettings } from '../settings/backup-settings.js'
+import { scheduleOff } from './backup-labels.js'
 
 export interface OwnFiles {
   containerId: string
@@ -9,8 +12,8 @@ export interface OwnFiles {
   directory: string
   /** The node has stopped counting, so there are more. */
   isPartial: boolean
-  /** The path of an SQLite database among them, or ''. Its loss matters, however small it is. */
-  database: string
+  /** The paths of the first few SQLite databases among them. Their loss matters, however small they are. */
+  databases: string[]
 }
 
 /** One question names so many containers. */
@@ -26,14 +29,24 @@ export function weighFiles({ count, bytes }: Pick<OwnFiles, 'count' | 'bytes'>):
   return Math.max(count / many.count, bytes / many.bytes)
 }
 
+export const isWorthWarning = (files: OwnFiles): boolean => weighFiles(files) >= 1 || files.databases.length > 0
+
 /** `120 files (3.4MB)` */
-export function describeAmount({ count, bytes, isPartial, database }: OwnFiles): string {
+export function describeAmount({ count, bytes, isPartial, databases: [database] }: OwnFiles): string {
   const amount = `${isPartial ? 'at least ' : ''}${count} ${count === 1 ? 'file' : 'files'} (${humanSize(bytes, 3)})`
-  return database === '' ? amount : `${amount}, with the database ${database},`
+  return database === undefined ? amount : `${amount}, with the database ${database},`
 }
 
 export function adviseOnOwnFiles({ directory }: OwnFiles): string {
   return directory === '/'
     ? 'To keep such files, write them to a volume'
     : `To keep such files, mount a volume at ${directory}`
+}
+
+/** `task` is the task's name. SQLite may have the newest commits only in a second file: https://www.sqlite.org/wal.html */
+export function adviseOnDatabase(task: string, path: string): string {
+  const save = `While nothing writes to it, save it with "skep cp ${joinWords([`${task}:${path}`])} .", and its -wal file if it has one.`
+  const move = 'Give the program a volume for it, and replace the new database there while the service is stopped.'
+  const optOut = `${backupSettings.paths.label}=${JSON.stringify({ [path]: scheduleOff })}`
+  return `${save} ${move} If it is only a cache, give the service the label ${optOut}.`
 }

@@ -514,7 +514,8 @@ export const problemCodes = {
     section: 'host',
     check: 'data',
     meaning: 'A task keeps an SQLite database outside its volumes. No backup has it, and the next update drops it.',
-    remedy: 'Save it with "skep cp", mount a volume at its directory, and copy it back.',
+    remedy:
+      'Save it with its -wal file, and move it into a volume. For a cache, turn its path off with the label skep.backup.paths.',
   },
   'backup-on-same-host': {
     section: 'host',

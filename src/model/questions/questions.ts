@@ -133,10 +133,10 @@ export const questions = {
           bytes: count,
           directory: text,
           isPartial: flag,
-          database: text,
+          databases: listOf(text),
         }),
       ),
-      32 * 1024,
+      128 * 1024,
     ),
   }),
   /** The last lines of the log of the container with this id. A rollback waits for the answer. */

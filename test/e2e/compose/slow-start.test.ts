@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LabHost } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
@@ -116,6 +116,15 @@ describe('a slow start in a stack with data', function () {
     await host.skep(...writeVersion(serving))
   })
 
+  it('runs no such command in the old version if the deployment fails first', async () => {
+    const words = writeVersion(`${serving} -v`, { pre_start: [{ command: ['sh', '-c', 'sleep 5; exit 3'] }] })
+    assert.equal((await host.trySkep(...words, '--timeout', '1ms')).code, 124)
+    const { code, stdout, stderr } = await host.trySkep('compose', '-p', 'shop', 'exec', 'app', 'echo', 'ran')
+    assert.deepEqual([code, stdout], [1, ''])
+    assert.match(stderr, /has not started the new version of shop_app/)
+    await host.skep(...writeVersion(serving))
+  })
+
   it('asks before it drops a small database that lies beside the volume', async () => {
     const create = 'printf "SQLite format 3" >/notes.db && truncate -s 4096 /notes.db'
     await host.skep('service', 'exec', 'shop_app', 'sh', '-c', create)
@@ -125,12 +134,18 @@ describe('a slow start in a stack with data', function () {
     assert.match(stdout + stderr, /with the database \/notes.db, [^]*Nothing was changed/)
   })
 
-  it('warns of that database in the status, unless the stack wants no backups', async () => {
-    const isReported = async (): Promise<boolean> =>
-      /shop_app keeps the database \/notes.db outside its volumes/.test((await host.trySkep('status', 'shop')).stdout)
-    await eventually('status has the warning', isReported, { ...patiently, everyMs: 3_000 })
-    await host.skep('service', 'update', '--detach', '--label-add', 'skep.backup=off', 'shop_app')
-    assert.equal(await isReported(), false)
+  it('warns of that database, with a command that saves it and a label for a cache', async () => {
+    const warning = /shop_app keeps the database \/notes.db outside its volumes[^]*/
+    const isInStatus = async (): Promise<boolean> => warning.test((await host.trySkep('status', 'shop')).stdout)
+    await eventually('status has the warning', isInStatus, { ...patiently, everyMs: 3_000 })
+    const [advice = ''] = warning.exec((await host.trySkep('doctor')).stdout.replaceAll(/\s+/g, ' ')) ?? []
+    const inFolder = (words: string[]) => host.trySkep(...words.slice(0, -1), host.folder)
+    await followAdvice(inFolder, advice, 'own-files.ts: cp')
+    assert.equal(statSync(join(host.folder, 'notes.db')).size, 4096)
+    const [label = '', value = ''] = /skep\.backup\.paths=\S+\}/.exec(advice)?.[0].split('=') ?? []
+    await host.skep(...writeVersion(serving, { deploy: { labels: { [label]: value } } }))
+    await host.skep('service', 'exec', 'shop_app', 'test', '-e', '/notes.db')
+    assert.equal(await isInStatus(), false)
   })
 
   it('serves although it never becomes healthy outside a deployment, and is a problem with the end of its log', async () => {

@@ -45,8 +45,8 @@ export class DrilledSwarm implements AsyncDisposable {
   readFailure: Error | undefined
   /** While it is set, the node fails to read images that it does not store. */
   imageFailure: Error | undefined
-  /** The database that each task has outside its volumes. */
-  strayDatabase = ''
+  /** The databases that each task has outside its volumes. */
+  strayDatabases: string[] = []
   /** What the sealed routes of the copy answer. */
   status = 200
   /** The node answers nothing in this phase, until the leader changes. */
@@ -196,7 +196,7 @@ export class DrilledSwarm implements AsyncDisposable {
     return noAnswers()
       .set(questions.backupJob, (job) => ({ result: this.runJob(job) }))
       .set(questions.ownFiles, (ids) =>
-        ids.map((containerId) => ({ containerId, ...manyFiles, database: this.strayDatabase })),
+        ids.map((containerId) => ({ containerId, ...manyFiles, databases: this.strayDatabases })),
       )
       .set(questions.lastOutput, () => 'last words')
       .set(questions.volumeContents, () => [

@@ -35,13 +35,13 @@ describe('the databases that tasks keep outside their volumes', () => {
   const listServices = async (containers: Container[]): Promise<unknown[]> =>
     (await databases.listFindings(containers)).map(({ Subject }) => Subject?.Name)
 
-  it('are one finding for each service that runs, with the directory that needs a volume', async () => {
+  it('are one finding for each service that runs', async () => {
     for (const id of ['a', 'b', 'plain', 'ended']) createDatabase(id)
     for (const directory of ['root/.pki/nssdb', 'var/lib/rpm']) createDatabase('tool', directory)
     const others = [containerOf('plain'), containerOf('ended', 'old', false), containerOf('tool', 'tool')]
     const findings = await databases.listFindings([containerOf('a', 'web'), containerOf('b', 'web'), ...others])
     assert.equal(findings.length, 1)
-    assert.match(`${findings[0]?.Message} ${findings[0]?.Remedy}`, /^web keeps the database \/app\/notes .* at \/app,/)
+    assert.match(findings[0]?.Message ?? '', /^web keeps the database \/app\/notes outside/)
   })
 
   it('are looked for once a minute, and forgotten with their file', async () => {

@@ -44,7 +44,7 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
   ownFiles: [
     'own-files',
     '["c1"]',
-    '[{"containerId":"c1","count":60,"bytes":9,"directory":"/up","isPartial":false,"database":""}]',
+    '[{"containerId":"c1","count":60,"bytes":9,"directory":"/up","isPartial":false,"databases":[]}]',
   ],
   lastOutput: ['last-output', 'c1', '"no such module"'],
   taskIdle: ['task-idle', '{"taskId":"t","ports":[80]}', '3000'],

@@ -7,7 +7,13 @@ import { mountPoints } from './mount-points.js'
 import { ChangingTree } from '../../snapshot/changing-tree.js'
 import { osPath, textOf, type ByteString } from '../../snapshot/paths.js'
 import { HeldTree } from '../../volume/capture/held-tree.js'
-import { ownFilesContainersMax, ownFilesSearchMaxMs, weighFiles, type OwnFiles } from '#model/data/own-files.js'
+import {
+  isWorthWarning,
+  ownFilesContainersMax,
+  ownFilesSearchMaxMs,
+  weighFiles,
+  type OwnFiles,
+} from '#model/data/own-files.js'
 
 export interface OwnFilesDeps {
   /** The directory of a container's writable layer. Undefined if the container is gone. */
@@ -22,6 +28,7 @@ export interface OwnFilesDeps {
 const scratch =
   /^(tmp|run|var\/(tmp|run|cache|log|lib\/(rpm|dnf))|usr\/lib\/sysimage)$|(^|\/)(__pycache__|\.cache|\.pki)$/
 const entriesMax = 20_000
+const databasesMax = 5
 const directoryLengthMax = 200
 /** The share of the files that a subdirectory needs to be named in place of its parent. */
 const mainShare = 0.75
@@ -40,8 +47,7 @@ interface Tally {
 interface Counted {
   root: Tally
   isPartial: boolean
-  /** The first one that was found. */
-  database?: { path: ByteString; parent: Tally }
+  databases: ByteString[]
 }
 
 /** Answers `questions.ownFiles`, with the containers that have many, or a database. Each gets a share of the time that is left. */
@@ -55,28 +61,28 @@ export async function findOwnFiles(deps: OwnFilesDeps, containerIds: readonly st
     const upper = deps.findUpper(containerId)
     // The container may be removed at any moment.
     const counted = upper && (await countFiles(upper, () => deps.clock.monotonicMs() > untilMs).catch(() => undefined))
-    if (!counted || (weighFiles(counted.root) < 1 && !counted.database)) continue
-    const { root, isPartial, database } = counted
+    if (!counted) continue
+    const { root, isPartial, databases } = counted
     found.push({
       containerId,
       count: root.count,
       bytes: root.bytes,
-      directory: showPath(database?.parent ?? findMainDirectory(root)),
+      directory: showPath(findMainDirectory(root).path),
       isPartial,
-      database: database ? showPath(database) : '',
+      databases: databases.map(showPath),
     })
   }
-  return found
+  return found.filter(isWorthWarning)
 }
 
-const showPath = ({ path }: { path: ByteString }): string => `/${textOf(path).slice(0, directoryLengthMax)}`
+const showPath = (path: ByteString): string => `/${textOf(path).slice(0, directoryLengthMax)}`
 
 async function countFiles(upper: string, isLate: () => boolean): Promise<Counted> {
   using tree = new ChangingTree(upper)
   using files = new HeldTree(upper)
   const slice = new TimeSlice()
   const root: Tally = { path: '', count: 0, bytes: 0, children: [] }
-  const counted: Counted = { root, isPartial: false }
+  const counted: Counted = { root, isPartial: false, databases: [] }
   const todo = [root]
   let entries = 0
   for (const parent of todo) {
@@ -93,7 +99,7 @@ async function countFiles(upper: string, isLate: () => boolean): Promise<Counted
         todo.push(child)
       } else if (stat?.isFile() && !mountPoints.has(`/${path}`)) {
         addFile(parent, stat.size)
-        if (!counted.database && isDatabase(files, path, stat.size)) counted.database = { path, parent }
+        if (counted.databases.length < databasesMax && isDatabase(files, path, stat.size)) counted.databases.push(path)
       }
       const pause = slice.pause()
       if (pause) await pause

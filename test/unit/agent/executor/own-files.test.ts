@@ -26,7 +26,7 @@ describe('the files that a container has written outside its volumes', () => {
     write('app/uploads/b', 30)
     write('etc', 2)
     assert.deepEqual(await find(), [
-      { containerId: 'c', count: 62, bytes: 62, directory: '/app/uploads', isPartial: false, database: '' },
+      { containerId: 'c', count: 62, bytes: 62, directory: '/app/uploads', isPartial: false, databases: [] },
     ])
   })
 
@@ -54,7 +54,7 @@ describe('the files that a container has written outside its volumes', () => {
     assert.deepEqual(await find(), [])
     createDatabase('data')
     const [found] = await find()
-    assert.deepEqual([found?.database, found?.directory], ['/data/notes', '/data'])
+    assert.deepEqual(found?.databases, ['/data/notes'])
   })
 
   it('are counted only for a limited time', async () => {

@@ -35,7 +35,7 @@ describe('what a replica of skep deploy keeps', () => {
   /** Whether the nodes reject new tasks before they have a container. */
   let rejects: boolean
   let asked: number
-  let database: string
+  let databases: string[]
 
   beforeEach(async () => {
     manager = await TestManager.lead(2)
@@ -45,7 +45,7 @@ describe('what a replica of skep deploy keeps', () => {
     areNodesNew = true
     rejects = false
     asked = 0
-    database = ''
+    databases = []
     for (const id of ['n1', 'n2'])
       await manager.setNode(id, (node) => ({
         ...node,
@@ -75,7 +75,7 @@ describe('what a replica of skep deploy keeps', () => {
           bytes: 3e6,
           directory: '/up',
           isPartial: false,
-          database,
+          databases,
         }))
       },
       manager.askNode,
@@ -269,7 +269,7 @@ describe('what a replica of skep deploy keeps', () => {
       await deploy(specOf())
       const plan = async () => (await control().plan(requestOf(specOf({ Image: 'x:2' })))).changes[0]
       assert.equal((await plan())?.risksData, undefined)
-      database = '/up/notes.db'
+      databases = ['/up/notes.db']
       const change = await plan()
       assert.equal(change?.risksData, true)
       assert.match(change.warnings.join(), /120 files \(3MB\), with the database \/up\/notes.db, that shop_web.1 has/)
