@@ -2,6 +2,7 @@ import { closeSync, openSync } from 'node:fs'
 import { internal, StatusError } from '#base/errors.js'
 import { cFunction } from './ffi.js'
 import type { CPointer } from './ffi.js'
+import { withoutSignals } from './signal-mask.js'
 
 /**
  * Rulesets through libnftables, which is a hundred times cheaper than starting `nft`. One call is one transaction,
@@ -158,7 +159,9 @@ export class Nft implements Disposable {
     const context = this.context
     if (context === null) throw internal('nftables: used after close')
     setOutputFlags(context, outputFlags)
-    const failed = runCommands(context, commands) !== 0
+    // A signal ends the library's select(2) with EINTR (`mnl_batch_talk` in src/mnl.c). The kernel may have committed the
+    // transaction by then, so it could not be repeated.
+    const failed = withoutSignals(() => runCommands(context, commands)) !== 0
     // Reading empties both buffers.
     const output = outputOf(context) ?? ''
     const error = errorOf(context) ?? ''

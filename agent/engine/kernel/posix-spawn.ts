@@ -1,5 +1,6 @@
 import { endianness } from 'node:os'
 import { cFunction, SystemCallError, syscall } from './ffi.js'
+import { signalSetBytes } from './signal-mask.js'
 
 /**
  * Starts programs with posix_spawn(3), where the new process shares our memory until it runs the program. fork(2),
@@ -46,7 +47,6 @@ const F_SETPIPE_SZ = 1031
 
 /** Larger than either structure on any C library. */
 const structureBytes = 1024
-const signalSetBytes = 128
 const setDefaults = 4
 const setMask = 8
 const readWrite = 2

@@ -1,5 +1,6 @@
 import { closeSync } from 'node:fs'
 import { withDetail } from './ffi.js'
+import { withoutSignals } from './signal-mask.js'
 import { setSocketOption, solSocket, SocketOption } from './socket.js'
 import { connectTo, endWriting, noSignal, openUnixSocket, receive, send } from './unix-socket.js'
 
@@ -13,6 +14,11 @@ const answerBytesMax = 1024 * 1024
  * an answer.
  */
 export function requestAtOnce(path: string, text: string, timeoutMs: number): string {
+  // The kernel does not resume a call on a socket with a timeout after a signal: signal(7).
+  return withoutSignals(() => exchange(path, text, timeoutMs))
+}
+
+function exchange(path: string, text: string, timeoutMs: number): string {
   const fd = openUnixSocket(stream | closeOnExec)
   try {
     const limit = new BigInt64Array([BigInt(Math.floor(timeoutMs / 1000)), BigInt((timeoutMs % 1000) * 1000)])
