@@ -6,7 +6,14 @@ import type { Failure } from '#model/monitoring/failure.js'
 import { NodeState } from '#model/node.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { isOneOff } from '#model/jobs/one-off.js'
-import { awaitedNamesOf, isJobMode, type Service, type ServiceSpec } from '#model/service.js'
+import {
+  awaitedNamesOf,
+  isJobMode,
+  StartCondition,
+  type Service,
+  type ServiceDependency,
+  type ServiceSpec,
+} from '#model/service.js'
 import { mayEnd } from '#model/services/restart-policy.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
@@ -15,6 +22,23 @@ import type { ReadTx } from '../../store/store.js'
 
 /** Whether the spec is that of a migration if another service awaits it. */
 export const runsToEnd = ({ mode, task }: ServiceSpec): boolean => isJobMode(mode) || mayEnd(task)
+
+/**
+ * The spec's dependencies, and those that it inherits from each migration that it awaits. An application often awaits only
+ * its migration, and leaves it to that to await the database.
+ */
+export function listDependenciesThrough(
+  { before }: ServiceSpec,
+  listInherited: (migration: string) => readonly ServiceDependency[],
+): ServiceDependency[] {
+  const keyOf = ({ service, condition }: ServiceDependency): string => `${service} ${condition}`
+  const all = new Map((before?.dependsOn ?? []).map((own) => [keyOf(own), own]))
+  // The loop also visits the entries that it adds.
+  for (const { service, condition } of all.values())
+    if (condition === StartCondition.completed)
+      for (const one of listInherited(service)) if (!all.has(keyOf(one))) all.set(keyOf(one), one)
+  return [...all.values()]
+}
 
 /** Whether a migration comes before the tasks of this spec. */
 export const followsMigration = (spec: ServiceSpec): boolean =>

@@ -2,11 +2,12 @@ import type { Node } from '#model/node.js'
 import { StartCondition, UpdateState, type Service, type ServiceDependency } from '#model/service.js'
 import { shortName, stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
-import type { Task } from '#model/task.js'
+import { markOf, type Task } from '#model/task.js'
 import { isOneMember } from '#model/services/service-cluster.js'
 import { isBack, lacksPrimary, passesOrIsReplica } from '#model/services/traffic.js'
 import { mayEnd } from '#model/services/restart-policy.js'
 import type { ReadTx } from '../../store/store.js'
+import { listDependenciesThrough } from '../rules/migrations.js'
 import { byCreation, groupBySlot, isJob, isWanted, newestOf } from '../slots.js'
 import { isTaskDirty } from '../task-factory.js'
 import { sharesMonitoring } from './shared-monitoring.js'
@@ -32,7 +33,21 @@ export function findUnmet(tx: ReadTx, service: Service): string[] {
 }
 
 function listUnmet(service: Service, view: DependencyView): ServiceDependency[] {
-  return (service.spec.before?.dependsOn ?? []).filter((dependency) => !isMet(dependency, service, view))
+  const all = listDependenciesThrough(service.spec, (name) => listInherited(service, name, view))
+  return all.filter((dependency) => !isMet(dependency, service, view))
+}
+
+/** After a restore or a stop, a migration counts as completed without a run. Then the waiter awaits what that would have. */
+function listInherited({ startOrder }: Service, name: string, view: DependencyView): ServiceDependency[] {
+  const migration = view.service(name)
+  if (!migration || startOrder?.readyVersion !== undefined) return []
+  const isImported = view.tasks(migration.id).some(({ status }) => markOf(status) === 'imported')
+  if (!isImported && !startOrder?.wasStopped) return []
+  // One that was removed or set back since would hold the waiter for ever.
+  return (migration.spec.before?.dependsOn ?? []).filter(({ service }) => {
+    const other = view.service(service)
+    return other !== undefined && !setbackOf(other)
+  })
 }
 
 const words: Record<StartCondition, string> = {

@@ -14,7 +14,7 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { isRunningMigration, waitForMigration } from '../rules/migrations.js'
 import { isOver, isWanted } from '../slots.js'
-import { rolloutProgress, unmetDependencies, viewOf } from './conditions.js'
+import { findUnmet, rolloutProgress, unmetDependencies, viewOf } from './conditions.js'
 import { findEarlierMigration } from './earlier-migrations.js'
 import { hookOf, jobSpec, outcomeOf, takeOverJob } from './pre-start.js'
 import { skipRun } from './skip-run.js'
@@ -32,6 +32,8 @@ class StartOrderLoop implements LoopHandler {
   private readonly owners = new Map<string, ServiceId>()
   /** The services that wait for the end of a migration: for their new version, their restart or their removal. */
   private readonly awaitingEnd = new Set<ServiceId>()
+  /** The names that each held service waits for. They may be those of a migration's dependencies. */
+  private readonly unmet = new Map<ServiceId, string[]>()
   private readonly dirty = new Set<ServiceId>()
 
   constructor(private readonly deps: LoopDeps) {}
@@ -40,6 +42,7 @@ class StartOrderLoop implements LoopHandler {
     this.followers.clear()
     this.owners.clear()
     this.awaitingEnd.clear()
+    this.unmet.clear()
     this.dirty.clear()
     for (const service of tx.list('service')) this.noteService(service, false)
   }
@@ -84,12 +87,13 @@ class StartOrderLoop implements LoopHandler {
       const concerned =
         dependsOn.some((one) => one.service === name) || (preStart.length > 0 && name === preStartJobName(service))
       const open = !mayStart(service, service.specVersion) || dependsOn.some(({ restart }) => restart)
-      if (concerned && open) this.dirty.add(id)
+      if ((concerned && open) || this.unmet.get(id)?.includes(name)) this.dirty.add(id)
     }
   }
 
   private advance(tx: WriteTx, id: ServiceId): void {
     this.awaitingEnd.delete(id)
+    this.unmet.delete(id)
     const service = tx.get('service', id)
     if (!service) return this.removeJobOf(tx, id)
     if (removedMigrationLabel in service.spec.labels) return this.removeWhenEnded(tx, service, id)
@@ -120,8 +124,10 @@ class StartOrderLoop implements LoopHandler {
       return this.write(tx, service, waitingFor(order, waitForMigration(earlier)))
     }
     const waitsFor = unmetDependencies(service, viewOf(tx))
-    if (waitsFor !== undefined)
+    if (waitsFor !== undefined) {
+      this.unmet.set(id, findUnmet(tx, service))
       return this.write(tx, service, waitingFor(order, { kind: 'dependencies', detail: waitsFor }))
+    }
     if (begun === 'none' && !this.runHooks(tx, service, order)) return
     ready({ ...order.followed, ...this.versions(tx, service) })
   }

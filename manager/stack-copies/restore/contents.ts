@@ -9,7 +9,9 @@ import {
   type StackObjects,
 } from '#model/backups/stack-backup.js'
 import type { RestoreOrder, ServiceSlot } from '#model/backups/stack-restore.js'
+import type { ServiceDependency } from '#model/service.js'
 import { describeEgress } from '#model/stacks/copy-summary.js'
+import { listDependenciesThrough } from '../../orchestrator/rules/migrations.js'
 import { renameStack } from '../rules/copy/rename-stack.js'
 import { sealObjects } from '../rules/copy/seal-objects.js'
 import {
@@ -92,8 +94,11 @@ function withPinnedServices(backup: StackDescription): StackDescription {
 /** Such a member cannot wait for the others, because they wait for it. */
 function isAwaitedByMember({ services }: StackObjects, name: string): boolean {
   const [set] = services.filter((spec) => spec.name === name).map(findReplicaSet)
+  const listOwn = (other: string): readonly ServiceDependency[] =>
+    services.find((spec) => spec.name === other)?.before?.dependsOn ?? []
   return services.some(
-    (spec) => findReplicaSet(spec) === set && spec.before?.dependsOn.some(({ service }) => service === name),
+    (spec) =>
+      findReplicaSet(spec) === set && listDependenciesThrough(spec, listOwn).some(({ service }) => service === name),
   )
 }
 

@@ -111,6 +111,29 @@ describe('a stopped service', () => {
     assert.ok(Number(web) >= Number(db))
   })
 
+  it('waits at a start for the database of its migration, which does not run again', async () => {
+    const after = (service: string, condition: StartCondition): Partial<ServiceSpec> => ({
+      before: { dependsOn: [{ service, condition, restart: false, optional: false }], preStart: [] },
+    })
+    await using shop = await startWith([
+      member('db', 'db:1'),
+      withoutRestarts(member('migrate', 'migrate:1', after('shop_db', StartCondition.healthy))),
+      member('web', 'web:1', after('shop_migrate', StartCondition.completed)),
+    ])
+    const { agent } = shop.manager
+    for (const { id } of shop.tasksOf('migrate')) await agent.end(id, TaskState.complete)
+    await shop.settle()
+    await shop.switch('stop', 'web', 'migrate', 'db')
+    const { behave } = agent
+    agent.behave = (task) => (task.serviceAnnotations.name === 'shop_db' ? 'late' : behave(task))
+    await shop.switch('start', 'web', 'migrate', 'db')
+    assert.deepEqual([shop.running('web'), shop.service('web').startOrder?.waitsFor], [[], 'waits until db is healthy'])
+    agent.behave = behave
+    await agent.poke()
+    await shop.settle()
+    assert.deepEqual([shop.running('web').length, shop.tasksOf('migrate').length], [1, 1])
+  })
+
   it('is started by a deployment, and its earlier version does not run beside the migration', async () => {
     await using shop = await startWith([member('db', 'db:1'), member('web', 'web:1', afterDb)])
     await shop.switch('stop', 'web', 'db')

@@ -16,6 +16,10 @@ import { admin, partsOf, place, specOf, withTask, World } from './world.js'
 
 const constrained = (constraint: string) => withTask({ Placement: { Constraints: [constraint] } })
 
+const after = (service: string, condition: 'service_healthy' | 'service_completed_successfully') => ({
+  before: { dependsOn: [{ service, condition, optional: false, restart: false }], preStart: [] },
+})
+
 const shopOf = (version: number): ServiceSpec[] => [
   specOf('shop_db', `db:${version}`, ['shop_data']),
   specOf('shop_files', `files:${version}`, ['/srv/files']),
@@ -301,9 +305,6 @@ describe('the restore of a stack', () => {
   })
 
   it('runs no completed job or migration again', async () => {
-    const after = (service: string, condition: 'service_healthy' | 'service_completed_successfully') => ({
-      before: { dependsOn: [{ service, condition, optional: false, restart: false }], preStart: [] },
-    })
     await using world = await backedUp([
       specOf('shop_db', 'db:1', ['shop_data']),
       specOf('shop_seed', 'job', ['shop_data'], partsOf({ Mode: { ReplicatedJob: {} } })),
@@ -315,6 +316,40 @@ describe('the restore of a stack', () => {
     ])
     assert.equal(await world.restore(), 'done')
     assert.deepEqual([...world.starts.values()], ['shop_db db:1 monday', 'shop_web web:1'])
+  })
+
+  describe('with migrations that do not run again', () => {
+    const service = withTask({ RestartPolicy: { Condition: 'none' } })
+    const job = partsOf({ Mode: { ReplicatedJob: {} } })
+    const chainOf = (once: typeof job): ServiceSpec[] => [
+      specOf('shop_db', 'db:1', ['shop_data']),
+      specOf('shop_migrate', 'job', [], { ...once, ...after('shop_db', 'service_healthy') }),
+      specOf('shop_seed', 'job', [], { ...once, ...after('shop_migrate', 'service_completed_successfully') }),
+      specOf('shop_web', 'web:1', [], after('shop_seed', 'service_completed_successfully')),
+    ]
+
+    for (const [kind, once] of Object.entries({ service, job }))
+      it(`lets the application wait for their database, if each is a ${kind}`, async () => {
+        await using world = await backedUp(chainOf(once))
+        const { agent } = world.manager
+        const { behave } = agent
+        agent.behave = (task) => (task.serviceAnnotations.name === 'shop_db' ? 'late' : behave(task))
+        await world.start()
+        await world.manager.pass(20_000, 2_500)
+        assert.deepEqual([world.record().phase, world.running.length], ['starting', 0])
+        assert.equal(world.view.byName('service', 'shop_web')?.startOrder?.waitsFor, 'waits until db is healthy')
+        agent.behave = behave
+        await agent.poke()
+        assert.deepEqual([await world.finish(), world.running.length], ['done', 2])
+      })
+
+    it('does not let it wait for one that was removed', async () => {
+      await using world = await backedUp([specOf('shop_files', 'files:1', ['/srv/files']), ...chainOf(service)])
+      await world.deploy([], { removedServices: ['shop_db'] })
+      await world.backUp()
+      assert.equal(await world.restore(), 'done')
+      assert.ok(world.nodeOf('shop_web'))
+    })
   })
 
   it('holds a stack that follows its images', async () => {
