@@ -9,14 +9,14 @@ import { sealOf } from '#manager/stacks/rules/seal.js'
 import { updateStackRow } from '#manager/stacks/rules/stack-row.js'
 import type { BackupJobKind } from '#model/backups/backup-jobs.js'
 import type { SavedGroup } from '#model/backups/stack-backup.js'
-import type { ServiceSpec } from '#model/service.js'
+import type { ServiceSpec, StartCondition } from '#model/service.js'
 import { emptyChangeRequest } from '#model/stacks/change-plan.js'
 import { secret } from '../../../../support/cluster/objects.js'
 import { admin, partsOf, place, specOf, withTask, World } from './world.js'
 
 const constrained = (constraint: string) => withTask({ Placement: { Constraints: [constraint] } })
 
-const after = (service: string, condition: 'service_healthy' | 'service_completed_successfully') => ({
+const after = (service: string, condition: StartCondition) => ({
   before: { dependsOn: [{ service, condition, optional: false, restart: false }], preStart: [] },
 })
 
@@ -452,6 +452,33 @@ describe('the restore of a stack', () => {
       await using world = await restoreCluster('primary=true,test=true', ['member', 'primary'], 'shop')
       await world.manager.pass(50_000, 5_000)
       assert.deepEqual([...world.starts.values()], ['shop_db db member2', 'shop_db db empty', 'shop_db db empty'])
+    })
+
+    it('does not hold back a member that the newest one awaits through a migration', async () => {
+      await using world = await World.create(3)
+      const labels = [
+        { Labels: { 'skep.traffic-check': 'primary=true,test=true' } },
+        { Labels: { 'skep.cluster': 'pg' } },
+      ]
+      const ofMember = withTask({}, ...labels)
+      await world.deploy([
+        specOf('shop_first', 'db', ['shop_first'], ofMember),
+        specOf('shop_grant', 'job', [], {
+          ...withTask({ RestartPolicy: { Condition: 'none' } }),
+          ...after('shop_first', 'service_started'),
+        }),
+        specOf('shop_second', 'db', ['shop_second'], {
+          ...ofMember,
+          ...after('shop_grant', 'service_completed_successfully'),
+        }),
+      ])
+      world.write('monday')
+      await world.backUp(({ serviceAnnotations: { name } }) => ({
+        role: name === 'shop_second' ? 'primary' : 'member',
+      }))
+      await world.start({ stack: 'copy' })
+      await world.manager.pass(10_000, 1_000)
+      assert.deepEqual(world.listStarts(), ['copy_first db empty', 'copy_second db monday'])
     })
 
     it('gives each member its data if there is no primary, and lets no majority form without the newest', async () => {
