@@ -154,6 +154,13 @@ describe('the catalog in a repository of restic', function () {
     await failed
   })
 
+  it('passes no check that was stopped, even if restic then ends with 0', async () => {
+    const refusal = 'Load(<data/1>) returned error, retrying after 1s: Access Denied.'
+    host.beforeRestic(`[ $1 != check ] || { trap 'exit 0' INT; echo '${refusal}' >&2; while sleep 0.1; do :; done; }`)
+    await assert.rejects(host.open().checkAndExpire([]), /cannot check the repository: .*Access Denied/)
+    assert.equal(host.deps.checks.get(host.place.repository)?.isSound, false)
+  })
+
   it('removes nothing from a damaged repository', async () => {
     for (const day of [0, 0.1, 1, 2, 3]) await saveStack(day)
     const [pack, away] = [must(listPacks()[0], 'each backup writes a pack'), join(host.folder, 'away')]

@@ -79,7 +79,7 @@ export interface ResticOptions {
 }
 
 export interface ResticEnd {
-  /** Null if a signal ended it. */
+  /** Null if it was stopped, or a signal ended it. */
   code: number | null
   /** The end of its standard error on one line, without credentials. */
   messages: string
@@ -188,8 +188,8 @@ export async function runRestic(
   else child.reader(1).setEncoding('utf8').on('data', readLines)
   const ended = await child.ended
   killer?.cancel()
-  // A stop discards output, even if restic has already succeeded.
-  const code = output && killer ? null : ended.code
+  // A stop discards output. And restic may end with 0 after SIGINT, its work undone: see Exit in its cmd/restic/cleanup.go.
+  const code = killer ? null : ended.code
   if (failure) throw failure
   if (code !== 0 && signal.aborted) throw withMessages(signal.reason, summarize(messages))
   if (code !== 0 && hasStalled) {
