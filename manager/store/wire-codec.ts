@@ -1,4 +1,6 @@
 import { invalid } from '#base/errors.js'
+import type { Task } from '#model/task.js'
+import { upgradeRow } from '#model/upgrade/upgrade-row.js'
 import { storeChangeCodecOf } from '#wire/encoding/object-codecs.js'
 import { fromRestoreMessage, toRestoreMessage, type RestoreMessage } from '#wire/encoding/restore-codec.js'
 import { idOf, type ChangeCodec, type ReleasedAddress, type StoreAction, type TasksBefore } from './change.js'
@@ -84,12 +86,11 @@ function toAction(written: WireAction, before: TasksBefore | undefined): StoreAc
       ? { table, action: 'update', object: withProgress(old, written.progress) }
       : { table, action: 'remove', id }
   }
-  const object = written[table]
-  if (!object || (action !== 'create' && action !== 'update'))
+  const row =
+    table === 'stackRestore' ? written.stackRestore && fromRestoreMessage(written.stackRestore) : written[table]
+  if (!row || (action !== 'create' && action !== 'update'))
     throw invalid(`a change of the ${table} ${id} has no object`)
-  if (written.task && table === 'task')
-    return { table, action, object: storedTask(written.task, written.task.meta, undefined) }
-  if (written.stackRestore && table === 'stackRestore')
-    return { table, action, object: fromRestoreMessage(written.stackRestore) }
-  return { table, action, object } as StoreAction
+  const object = upgradeRow(table, row)
+  if (table !== 'task') return { table, action, object } as StoreAction
+  return { table, action, object: storedTask(object as Task, object.meta, undefined) }
 }

@@ -5,7 +5,7 @@ import type { Node } from './node.js'
 export const firstRelease = '0.1.0'
 
 /** The number of this release. It equals the version in `package.json`. */
-export const currentRelease = '0.6.0'
+export const currentRelease = '0.7.0'
 
 /**
  * The oldest release whose nodes may run beside this one. Features up to it need no gate. Stored data of every release

@@ -5,7 +5,14 @@ import { fileURLToPath } from 'node:url'
 import { execOk } from '#sys/exec.js'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
-const commits = { '0.2.0': '617226f', '0.3.0': 'fde0e19', '0.4.0': '940392e', '0.5.0': 'dc981da' } as const
+const commits = {
+  '0.1.0': 'cdadb80',
+  '0.2.0': '617226f',
+  '0.3.0': 'fde0e19',
+  '0.4.0': '940392e',
+  '0.5.0': 'dc981da',
+  '0.6.0': '0ad3618',
+} as const
 export type EarlierRelease = keyof typeof commits
 export const earlierReleases = Object.keys(commits)
 

@@ -10,6 +10,7 @@ import type { NetworkSpec } from '#model/network.js'
 import { currentRelease, isAtLeast } from '#model/release.js'
 import type { ConfigSpec, SecretSpec } from '#model/secret.js'
 import type { ServiceSpec } from '#model/service.js'
+import { upgradeRow } from '#model/upgrade/upgrade-row.js'
 import { aesKeyBytes, aesOpen, aesSeal } from '#sys/aes-gcm.js'
 import { codec, type Codec } from '#wire/encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'
@@ -64,7 +65,8 @@ export function decodeSummary(key: Uint8Array, tags: ReadonlyMap<string, string>
   let text = ''
   for (let at = 0; tags.has(`${summaryPrefix}${at}`); at++) text += tags.get(`${summaryPrefix}${at}`)
   try {
-    return decodeJson(aesOpen(key, Buffer.from(text, 'base64url'), summaryContext)) as CatalogRecord
+    const json = aesOpen(key, Buffer.from(text, 'base64url'), summaryContext)
+    return upgradeRow('catalogRecord', decodeJson(json) as CatalogRecord)
   } catch {
     return undefined
   }
@@ -102,7 +104,8 @@ export async function decodeDescription(key: Uint8Array, file: Uint8Array): Prom
     list,
     objects[list].map((text) => codecs[list].decode(Buffer.from(text, 'base64'))),
   ])
-  return { ...rest, objects: { ...objects, ...(Object.fromEntries(lists) as Pick<StackObjects, SpecList>) } }
+  const specs = Object.fromEntries(lists) as Pick<StackObjects, SpecList>
+  return upgradeRow('stackDescription', { ...rest, objects: { ...objects, ...specs } })
 }
 
 function decryptDescription(key: Uint8Array, file: Uint8Array): Buffer {
