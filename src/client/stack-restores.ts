@@ -7,11 +7,9 @@ import type {
   RestoreRequestJson,
   StackRestoreJson,
 } from '#model/backups/restore-requests.js'
-import { stackBackupsSince } from '#model/backups/stack-backup.js'
-import { momentsSince, type MomentListJson, type StackMomentJson } from '#model/backups/stack-moment.js'
+import type { MomentListJson, StackMomentJson } from '#model/backups/stack-moment.js'
 import type { ForkPlanJson, ForkRequestJson } from '#model/stacks/stack-fork.js'
 import type { Client } from './client.js'
-import { explainMissing } from './stacks.js'
 
 const pathOf = (stack: string, action = 'restore'): string => `/skep/v1/stacks/${encodeURIComponent(stack)}/${action}`
 
@@ -20,15 +18,11 @@ export class StackRestoresClient {
   constructor(private readonly client: Client) {}
 
   listMoments(stack: string): Promise<MomentListJson> {
-    return this.client
-      .json<MomentListJson>('GET', pathOf(stack, 'moments'))
-      .catch(explainMissing('cannot list the moments of a stack', momentsSince))
+    return this.client.json<MomentListJson>('GET', pathOf(stack, 'moments'))
   }
 
   requestSnapshot(stack: string): Promise<StackMomentJson> {
-    return this.client
-      .json<StackMomentJson>('POST', pathOf(stack, 'snapshots'))
-      .catch(explainMissing('cannot take a snapshot on request', momentsSince))
+    return this.client.json<StackMomentJson>('POST', pathOf(stack, 'snapshots'))
   }
 
   inspectSnapshot(stack: string, id: string): Promise<StackMomentJson> {
@@ -36,9 +30,7 @@ export class StackRestoresClient {
   }
 
   plan(stack: string, body: RestoreRequestJson, place?: BackupPlace): Promise<RestorePlanJson> {
-    return this.client
-      .json<RestorePlanJson>('POST', `${pathOf(stack)}/plan`, { body, headers: recoveryHeaders(place) })
-      .catch(explainMissing('cannot restore stacks', stackBackupsSince))
+    return this.client.json<RestorePlanJson>('POST', `${pathOf(stack)}/plan`, { body, headers: recoveryHeaders(place) })
   }
 
   start(stack: string, body: RestoreRequestJson, place?: BackupPlace): Promise<StackRestoreJson> {
@@ -46,9 +38,7 @@ export class StackRestoresClient {
   }
 
   planRollback(stack: string, body: DataRollbackJson): Promise<DataRollbackPlanJson> {
-    return this.client
-      .json<DataRollbackPlanJson>('POST', pathOf(stack, 'data-rollback/plan'), { body })
-      .catch(explainMissing('cannot roll back data', stackBackupsSince))
+    return this.client.json<DataRollbackPlanJson>('POST', pathOf(stack, 'data-rollback/plan'), { body })
   }
 
   startRollback(stack: string, body: DataRollbackJson): Promise<StackRestoreJson> {
@@ -56,9 +46,7 @@ export class StackRestoresClient {
   }
 
   planFork(stack: string, body: ForkRequestJson): Promise<ForkPlanJson> {
-    return this.client
-      .json<ForkPlanJson>('POST', pathOf(stack, 'fork/plan'), { body })
-      .catch(explainMissing('cannot fork stacks', stackBackupsSince))
+    return this.client.json<ForkPlanJson>('POST', pathOf(stack, 'fork/plan'), { body })
   }
 
   startFork(stack: string, body: ForkRequestJson): Promise<StackRestoreJson> {

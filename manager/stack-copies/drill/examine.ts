@@ -66,7 +66,7 @@ export async function examineCopy(
   const setback = failure ?? findEnded(store.view(), copy, up.tasks, 'stopped during the checks')
   if (setback) return setback
   if (up.tasks.length === 0) return nothingTested
-  // The copy may have been sealed by an older release, or the sites may be newer than the backup.
+  // The sites may be newer than the backup.
   const lacksSites = up.proof.count === 0 && membersOf(view, stack, 'service').some(({ spec }) => hasTestedPages(spec))
   const notes = lacksSites ? [`The copy has none of the sites of ${stack}, so no page was asked for.`] : []
   return { outcome: 'passed', proof: up.proof, checked: listCheckedNames(view, copy), notes }

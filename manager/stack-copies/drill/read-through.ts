@@ -34,15 +34,14 @@ async function readData(deps: DrillDeps, { run }: Drill, cause: string, signal: 
     const order = { ...access, stack, images, isTest: true, storesNothing: true }
     if (images.length > 0) await runBackupJob(deps, reader, 'loadImages', order, { signal })
   } catch (thrown) {
-    // A node of 0.5.0 does not know the job. Neither that nor a lost connection says anything about the backup.
-    if (kindOf(thrown) === 'unsupported') return unread
+    // A lost connection says nothing about the backup.
     if (kindOf(thrown) !== 'internal' && kindOf(thrown) !== 'notFound') throw thrown
     return { outcome: 'unreadable', message: asSentence(messageOf(thrown)) }
   }
   return { outcome: 'read-through', message: `Its data was read through without an error, but not restored. ${cause}` }
 }
 
-/** The node that has saved the data, and the managers, are known to reach the repository. The leader runs this release. */
+/** The node that has saved the data, and the managers, are known to reach the repository. */
 function findReader(tx: ReadTx, writerId?: string): string | undefined {
   const ready = tx.list('node').filter((node) => canAnswer(node, questions.backupJob))
   const reader =

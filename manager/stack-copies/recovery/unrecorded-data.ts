@@ -1,4 +1,4 @@
-/* A backup that was cut off has no record, and neither has one of 0.5.0 that lacks a part. Its data counts all the same. */
+/* A backup that was cut off or given up has no record. Its data counts all the same. */
 import { listSome } from '#base/list-some.js'
 import type { UnrecordedData } from '#model/backups/backup-catalog.js'
 import type { SavedGroup, StackDescription } from '#model/backups/stack-backup.js'

@@ -4,12 +4,10 @@ import { groupBy } from '#base/group.js'
 import type { OrderOf, RestoreTarget } from '#model/backups/backup-jobs.js'
 import { partWithin } from '#model/data/directory-move.js'
 import { parseHeld } from '#model/backups/kept-set.js'
-import { momentsSince } from '#model/backups/stack-moment.js'
 import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
 import { withFailure, type RestoreOrder, type StackRestore } from '#model/backups/stack-restore.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { Availability, NodeState } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import { keepsItsFiles } from '../../data/rules/directory-homes.js'
 import type { ReadTx } from '../../store/store.js'
 import { findTaskLabels } from '../../volume-copies/restore/task-labels.js'
@@ -39,9 +37,6 @@ export function checkSnapshotNodes(tx: ReadTx, order: RestoreOrder, groups: read
     if (node.status.state !== NodeState.ready) throw unavailable(`${place}, which is not connected. Try again soon`)
     if (node.spec.availability !== Availability.active)
       throw conflict(`${place}, which takes no tasks. Run "skep node update --availability active ${nodeName}" first`)
-    const isHeld = saved.sources.some(({ heldAs = '' }) => parseHeld(heldAs).kind !== 'set')
-    if (isHeld && !runsAtLeast(node, momentsSince))
-      throw conflict(`${place}, which needs skep ${momentsSince} for this: upgrade it first`)
     for (const name of policyOf(order).isCopy ? [] : targets.map(placeNameOf).filter(isPath)) {
       const holders = groups.filter((group) => group.targets.map(placeNameOf).includes(name))
       const home = findNewHome(

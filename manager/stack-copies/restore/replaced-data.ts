@@ -4,7 +4,6 @@
  */
 import type { ResultOf } from '#model/backups/backup-jobs.js'
 import { heldAtPath, heldInVolume } from '#model/backups/kept-set.js'
-import { momentsSince } from '#model/backups/stack-moment.js'
 import type { SavedGroup, SavedSource, StackDescription } from '#model/backups/stack-backup.js'
 import { isSwitching, type RestoreOrder, type RestorePart, type StackRestore } from '#model/backups/stack-restore.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
@@ -12,7 +11,6 @@ import { isWithin, partWithin } from '#model/data/directory-move.js'
 import { asideName } from '#model/data/kept-volume.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import type { ChangeDeps } from '../../control/deps.js'
-import { managersBefore } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { hasMixedData } from '../rules/restore-gates.js'
 import { describeForSnapshot, describeWithAllData } from '../rules/snapshot-contents.js'
@@ -42,8 +40,7 @@ export function startReplacedSnapshot(
   const { restored } = replacement
   const present =
     kind === 'rollback' ? describeForSnapshot(tx.base, stack).description : describeWithAllData(tx.base, stack)
-  const isPossible = present.objects.services.length > 0 && managersBefore(tx, momentsSince).length === 0
-  if (kind !== 'rollback' && !isPossible) return
+  if (kind !== 'rollback' && present.objects.services.length === 0) return
   const data = listReplacedGroups(replacement, clock.nowMs()).map((group): SavedGroup => {
     const same = present.data.filter((one) => one.nodeId === group.nodeId && overlap(listNames(one), listNames(group)))
     const role = same.find((one) => one.role)?.role

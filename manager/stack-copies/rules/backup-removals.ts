@@ -1,20 +1,13 @@
 import { conflict, invalid } from '#base/errors.js'
 import { protectedError } from '#model/access/protection.js'
-import {
-  backupControlSince,
-  removedBackupsMax,
-  type BackupRemoval,
-  type RemovalRequest,
-} from '#model/backups/backup-removal.js'
+import { removedBackupsMax, type BackupRemoval, type RemovalRequest } from '#model/backups/backup-removal.js'
 import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { holdsSchedules, scheduleHoldRemedy } from '../../activities/rules/schedule-hold.js'
 import { isBeingRestored } from '../../stacks/rules/operations/activities.js'
 import { isProtected, listProtectedStacks } from '../../stacks/rules/protection.js'
-import { checkManagersHave, useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
-const feature = 'the removal of backups'
 const openRemovalsMax = 20
 
 export function listRemovals(tx: ReadTx): BackupRemoval[] {
@@ -56,8 +49,7 @@ export function requestRemoval(tx: WriteTx, request: RemovalRequest, id: string,
   if (restore) throw conflict(`a restore or test of ${restore.original} is running: try again when it has ended`)
   if (listRemovals(tx).length >= openRemovalsMax)
     throw conflict(`${openRemovalsMax} removals of backups have not ended: see "skep status"`)
-  if (isDryRun) return checkManagersHave(tx, backupControlSince, feature)
-  useRelease(tx, backupControlSince, feature)
+  if (isDryRun) return
   const removal = { id, stack, backupIds, isAll, requestedMs: nowMs, partIds: [], error: '', isGivenUp: false }
   updateRemovals(tx, (all) => [...all, removal])
 }

@@ -1,6 +1,5 @@
 import { conflict } from '#base/errors.js'
 import { protectedError } from '#model/access/protection.js'
-import { backupControlSince } from '#model/backups/backup-removal.js'
 import {
   defaultRetention,
   formatRetention,
@@ -9,7 +8,6 @@ import {
   type Retention,
 } from '#model/backups/retention-setting.js'
 import { listProtectedStacks } from '../../stacks/rules/protection.js'
-import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
 export const undeletableRemedy =
@@ -31,8 +29,6 @@ export function planRetention(tx: ReadTx, text: string | undefined): Retention {
 
 export function writeRetention(tx: WriteTx, text: string): void {
   const next = planRetention(tx, text)
-  // An older leader would delete what the setting keeps.
-  useRelease(tx, backupControlSince, 'a retention of backups')
   const [cluster] = tx.list('cluster')
   if (!cluster?.backups) throw conflict('this swarm has no place for backups. See "skep backup setup --help"')
   tx.update('cluster', { ...cluster, backups: { ...cluster.backups, keep: formatRetention(next) } })

@@ -45,7 +45,7 @@ export const isRegular = ({ cause }: StackSnapshot): boolean =>
 
 /**
  * Records a snapshot of the stack as it was before the transaction. The leader then takes it, unless it is that of a
- * restore or a removal. Throws `conflict` if a manager is too old, or the stack too large.
+ * restore or a removal. Throws `conflict` if the stack is too large.
  */
 export function startSnapshot(tx: WriteTx, order: SnapshotOrder, nowMs: number): StackSnapshot {
   const { description, limits } = order.description

@@ -1,7 +1,7 @@
 import { conflict, errorCodeOf, internal, kindOf, messageOf, StatusError, unavailable } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import type { ResultOf } from '#model/backups/backup-jobs.js'
-import { belongsToHost, leftOutReasons, unaskedLimitSince } from '#model/backups/left-out.js'
+import { belongsToHost, leftOutReasons } from '#model/backups/left-out.js'
 import { placeSecretName } from '#model/backups/backup-place.js'
 import { wholeSwarm, type SkippedSource } from '#model/backups/stack-backup-record.js'
 import type { SavedGroup, SavedSource } from '#model/backups/stack-backup.js'
@@ -11,7 +11,6 @@ import type { BackupProgress, VolumeBackup } from '#model/data/volume-backup.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { stampField } from '#model/data/volume-stamp.js'
 import { NodeState } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { cleanPath } from '#model/data/task-data.js'
 import { stackOf } from '../../stacks/rules/members.js'
@@ -128,11 +127,9 @@ function referToEarlier({ last, mayRefer }: Run, group: Group): GroupResult {
 
 async function saveGroup(run: Run, group: Group): Promise<GroupResult> {
   const { deps, access, survey, isScheduled, occasion } = run
-  const { nodeId, nodeName } = group
+  const { nodeId, nodeName, sources } = group
   checkSavable(deps.store.view(), group)
-  const [node, unasked] = [deps.store.view().get('node', nodeId), listUnasked(group)]
-  const held = node && runsAtLeast(node, unaskedLimitSince) ? [] : unasked
-  const sources = group.sources.filter(({ name }) => !held.includes(name))
+  const unasked = listUnasked(group)
   const role = findRole(deps.store.view(), group)
   const onProgress = ({ waitsFor, ...bytes }: Partial<BackupProgress>): void =>
     run.report(stepOf(waitsFor ? `waiting for ${waitsFor}` : `saving ${describeGroup(group)}`, bytes))
@@ -141,7 +138,6 @@ async function saveGroup(run: Run, group: Group): Promise<GroupResult> {
   const optedOut = listOptedOut(group)
   const order = { ...access, stack, sources, optedOut, isScheduled, occasion, owner: findOwnerToCheck(group) }
   const result = await runOnNode(run, nodeId, 'save', { ...order, ...(unasked.length > 0 && { unasked }) }, onProgress)
-  result.skipped.push(...held.map((name) => ({ name, reason: 'read-only' as const })))
   const { backup } = result
   const { saved, skipped } = readSources(run, group, result)
   if (!backup || saved.length === 0) return { group, saved: [], skipped }

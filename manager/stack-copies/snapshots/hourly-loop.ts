@@ -1,7 +1,5 @@
 import { unknownActor } from '#model/access/actor.js'
-import { momentsSince } from '#model/backups/stack-moment.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
-import { runsAtLeast } from '#model/release.js'
 import { findBlocker } from '../../stacks/rules/operations/turns.js'
 import { changeBytesMax } from '../../stacks/record.js'
 import type { Jobs } from '../../store/loop-jobs.js'
@@ -12,7 +10,7 @@ import { listKnownObstacles } from '../rules/snapshot-check.js'
 import { describeForSnapshot, listSnapshotData } from '../rules/snapshot-contents.js'
 import { confirmSnapshots } from '../rules/snapshot-losses.js'
 import { findHourlyDueMs, findLastAttempt, hourMs, wantsHourlySnapshots } from '../rules/snapshot-schedule.js'
-import { listKeepers, listSnapshotNodes, listSnapshots, startSnapshot } from '../rules/snapshots.js'
+import { listKeepers, listSnapshots, startSnapshot } from '../rules/snapshots.js'
 import type { SnapshotDeps } from './attempt.js'
 import { hasDataChanged } from './changes.js'
 import { findDelay } from './places.js'
@@ -98,11 +96,8 @@ class HourlySnapshots implements LoopHandler {
     if (lateMs < 0 || clock.monotonicMs() - (this.lookedAtMs.get(stack) ?? -Infinity) < hourMs) return false
     const data = listSnapshotData(tx, stack)
     const contents = describeForSnapshot(tx, stack, data)
-    // An older node would copy all data each time.
-    const isCheap = ({ nodeId }: { nodeId: string }): boolean => runsAtLeast(tx.get('node', nodeId) ?? {}, momentsSince)
     return (
       data.included.length > 0 &&
-      listSnapshotNodes(contents).every(isCheap) &&
       listKnownObstacles(tx, contents, data.included).length === 0 &&
       !listSnapshots(tx, stack).some(({ state }) => state === 'taking') &&
       findDelay(tx, { stack, ...contents }) === undefined &&

@@ -1,5 +1,3 @@
-import { kindOf } from '#base/errors.js'
-import { listSome } from '#base/list-some.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { decodeFailure } from '#model/monitoring/failure-json.js'
 import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
@@ -54,22 +52,17 @@ export async function followRollback(
   return 0
 }
 
-/** A rollback that finds nothing to change has no revision, so the judge is asked. Undefined with a leader of 0.5.0. */
+/** A rollback that finds nothing to change has no revision, so the judge is asked. */
 async function readProof(context: Context, stack: string, number: number | undefined): Promise<ProofJson | undefined> {
   const { stacks } = context.api
   const own = (await findStack(context.api, stack))?.Revisions.find((one) => one.Number === number)
   if (own?.Proof) return own.Proof
   // It waits at a canary.
   if (own?.Outcome === 'running') return undefined
-  const verdict = await stacks.verdict(stack, { isPatient: false }).catch((thrown: unknown) => {
-    if (kindOf(thrown) !== 'unsupported' && kindOf(thrown) !== 'forbidden') throw thrown
-  })
-  if (!verdict) await checkNoneIsDown(context, stack)
-  else if (!verdict.Proof) {
-    const reason = verdict.Failure ? describeRevisionFailure(decodeFailure(verdict.Failure)) : verdict.Message
-    throw new ExitError(1, escapeInLines(`Stack ${stack} does not work: ${reason}`))
-  }
-  return verdict?.Proof
+  const { Proof: proof, Failure: failure, Message: message } = await stacks.verdict(stack, { isPatient: false })
+  if (proof) return proof
+  const reason = failure ? describeRevisionFailure(decodeFailure(failure)) : message
+  throw new ExitError(1, escapeInLines(`Stack ${stack} does not work: ${reason}`))
 }
 
 async function describeWayOut(context: Context, stack: string, applied: AppliedChangesJson): Promise<string> {
@@ -83,18 +76,6 @@ async function describeWayOut(context: Context, stack: string, applied: AppliedC
     `Stack ${stack} is not known to work after the rollback, which undoes no changes to data.`,
     `${adviseEarlierData(stack)} For other revisions, see \`skep stack history ${stack}\`.`,
   ].join('\n')
-}
-
-/** A leader of 0.5.0 does not judge a service that the rollback has not changed, although it may have failed since. */
-async function checkNoneIsDown({ api }: Context, stack: string): Promise<void> {
-  const isDown = (service: SwarmService): boolean => {
-    const { RunningTasks: running = 0, DesiredTasks: desired = 0 } = service.ServiceStatus ?? {}
-    const mayEnd = (service.Spec?.TaskTemplate?.RestartPolicy?.Condition ?? 'any') !== 'any'
-    return desired > 0 && running === 0 && !mayEnd && !isJob(service) && !service.Skep?.Schedule
-  }
-  const down = (await listStackServices(api, stack, true)).filter(isDown).map(nameOf)
-  if (down.length > 0)
-    throw new ExitError(1, `No task of ${listSome(down)} runs. Use \`skep service ps ${down[0]}\` to see why.`)
 }
 
 const nameOf = ({ Spec: spec }: SwarmService): string => spec?.Name ?? ''

@@ -71,7 +71,7 @@ export function listWhatRuns({ Services: services }: FailedDeploymentJson): stri
   return services.length === 0 ? [] : ['What runs now:', ...services.map((one) => `  ${describeService(one)}`)]
 }
 
-/** An old daemon or an authorization plugin may not know the route, and the wait needs nothing else from it. */
+/** An authorization plugin may refuse the route, and the wait needs nothing else from it. */
 async function findOpenRevision({ api }: Context, stack: string): Promise<number | undefined> {
   const found = await api.stacks.inspect(stack).catch(() => undefined)
   const newest = found?.Revisions.at(-1)
@@ -122,14 +122,12 @@ async function report(
   const own = revisions.find((one) => one.Number === failed.Revision)
   const undo = revisions.find((one) => one.Number === failed.Revision + 1)
   const isPending = failed.Rollback === 'pending'
-  const verdict = isPending ? '' : describeVerdict(stack, aftermath)
   const hasUndoFailed = undo !== undefined && failed.Rollback === 'failed'
   const lines = [
     own && `The deployment of ${stack} failed: ${describeRevisionMessage(own)}`,
     ...(await readOutput(context, own && failureOfRevisionJson(own))),
     describeDecision(stack, failed),
-    // A leader of 0.5.0 has only the rollback's revision.
-    verdict || (hasUndoFailed && `Its rollback failed too: ${describeRevisionMessage(undo)}`),
+    !isPending && describeVerdict(stack, aftermath),
     ...(hasUndoFailed ? await readOutput(context, failureOfRevisionJson(undo)) : []),
     ...(isShort && failed.Services.length > listedServicesMax
       ? [describeLeftServices(failed) || 'All services run as before.']

@@ -9,7 +9,7 @@ export interface SavedSwarm extends Authored {
   id: string
 }
 
-/** A node's whole snapshot of a stack's data that no record names: its backup was cut off, or 0.5.0 has given it up. */
+/** A node's whole snapshot of a stack's data that no record names: its backup was cut off, or given up. */
 export interface UnrecordedData {
   stack: string
   snapshotId: string

@@ -36,7 +36,7 @@ export interface KeepSelection extends SourceSelection {
   mayPack?: boolean | undefined
   /**
    * The names of the sources by their groups, the most important first. Only with it may a node skip whole groups as
-   * `no-room`, which a leader of 0.5.0 does not know. It still throws if no group fits.
+   * `no-room`. It still throws if no group fits.
    */
   optionalGroups?: string[][] | undefined
 }
@@ -124,7 +124,7 @@ export interface BackupJobs {
   }
   /**
    * Lists the sets that are whole, the oldest first. A plain copy of kept data may take `roomBytes` without anything being
-   * deleted. That is absent where copies share blocks, and on a node of 0.5.0.
+   * deleted. That is absent where copies share blocks.
    */
   listKept: { order: { stack?: string | undefined }; result: { sets: KeptSet[]; roomBytes?: number | undefined } }
   /** Deletes sets, and ends attempts to make them. Ignores unknown ids. Throws `conflict` if a restore uses one. */

@@ -24,8 +24,6 @@ export const leftOutReasons: Readonly<Record<LeftOutReason, string>> = {
 
 /** A path that services only read is saved up to this size. More is mostly media, whose upload its owner has to ask for. */
 export const unaskedSizeMax = { bytes: 1e9, files: 100_000 }
-/** An older node would not know that limit. */
-export const unaskedLimitSince = '0.6.0'
 
 /** Whether the snapshot of a bound directory lacks this path inside it. Both are paths of the host. */
 export function isCutOut(leftOut: readonly LeftOut[], directory: string, path: string): boolean {

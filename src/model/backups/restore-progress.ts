@@ -24,7 +24,7 @@ export function describeRestoreProgress({ Phase, Error: error, Data, FromSnapsho
   return Phase === 'staging' && tenths === 10 ? '' : `${activity ?? ''}${share}`
 }
 
-/** A line with what the judge has seen of a restored stack. It is empty with a leader of 0.5.0. */
+/** A line with what the judge has seen of a restored stack. */
 export function describeRestoreProof({ Proof }: StackRestoreJson): string {
   return Proof ? `It ${Proof.Text}.\n` : ''
 }
@@ -33,7 +33,7 @@ export function describeRestored(ended: StackRestoreJson, stack: string): string
   return `Stack ${stack} is restored, and runs as revision ${ended.Revision}.\n${describeRestoreProof(ended)}`
 }
 
-/** A stack that had no services has no moment before its restore, and a leader of 0.5.0 records none. */
+/** A stack that had no services has no moment before its restore. */
 export function describeWayBack({ Kept, ConsumesSnapshot, UndoMoment }: StackRestoreJson, stack: string): string {
   const copies = listSome(
     Kept.map(({ KeptAs, NodeName }) => `${KeptAs} on ${NodeName}`),

@@ -126,7 +126,7 @@ export interface StackRecoveryReport {
   Notes: string[]
   /** What is proved of a stack that runs. Absent for several services outside of stacks. */
   Proof?: ProofJson
-  /** What its sites have answered the judge. Absent without a verdict, and in the answers of 0.5.0. */
+  /** What its sites have answered the judge. Absent without a verdict. */
   Sites?: Site[]
 }
 

@@ -2,19 +2,13 @@ import { delay } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
-import {
-  failIfAddressLost,
-  type RecoveryReport,
-  type RecoveryRequest,
-  type StackRecoveryReport,
-} from '#model/backups/swarm-recovery.js'
+import type { RecoveryReport, RecoveryRequest } from '#model/backups/swarm-recovery.js'
 import type { Context } from '../../context.js'
 import { errorText } from '../../errors.js'
 import { readUnlockKey } from '../../hosts/one-at-a-time.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { warnOfUnreachableSites } from '../../unreachable-sites.js'
 import { waitUntil } from '../../wait-until.js'
-import { judgeForOldLeader } from '../deploy/without-judge.js'
 import { describeRestoredState } from './backup.js'
 import { initOnHost, installOnHost } from './init-host.js'
 import { describeOutcome, describePlan, describeProgress, isRecovered } from './recovery-text.js'
@@ -81,8 +75,6 @@ async function startRecovery(
   request: RecoveryRequest,
 ): Promise<void> {
   stdout.write("Reading the swarm's backups\n")
-  // A daemon of 0.5.0 would ignore the moment, but it refuses a plan.
-  if (request.at !== '') await api.swarmBackups.planRecovery(place, request.at)
   const { Backup, ...rest } = await api.swarmBackups.recover(place, request)
   stdout.write(
     Backup ? describeRestoredState({ ...rest, Backup }) : `${rest.Notes[0] ?? 'This swarm is restored already.'}\n\n`,
@@ -98,29 +90,10 @@ async function followRecovery(context: Context, api: EngineApi, host: string): P
     )
     return 0
   }
-  const whole = {
-    ...report,
-    Stacks: await Promise.all(report.Stacks.map((one) => withSites(context, api, report, one))),
-  }
-  context.stdout.write(escapeInLines(describeOutcome(whole, context.clock.nowMs())))
+  context.stdout.write(escapeInLines(describeOutcome(report, context.clock.nowMs())))
   const { network, signal, stderr } = context
   await warnOfUnreachableSites({ api, host, network, signal, stderr })
-  return isRecovered(whole) ? 0 : 1
-}
-
-/** A daemon of 0.5.0 says that a stack runs without asking its sites. */
-async function withSites(
-  context: Context,
-  api: EngineApi,
-  { LostAddresses }: RecoveryReport,
-  stack: StackRecoveryReport,
-): Promise<StackRecoveryReport> {
-  if (stack.State !== 'running' || stack.Sites) return stack
-  const { Sites: all = [] } = await judgeForOldLeader({ ...context, api }, stack.Name, [], true)
-  const Sites = all
-    .filter(({ Stack = '' }) => Stack === stack.Name)
-    .map((site) => failIfAddressLost(site, LostAddresses))
-  return { ...stack, Sites, ...(Sites.some(({ State }) => State === 'fails') && { State: 'blocked' }) }
+  return isRecovered(report) ? 0 : 1
 }
 
 async function waitForStacks(context: Context, api: EngineApi): Promise<RecoveryReport> {

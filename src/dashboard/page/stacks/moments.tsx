@@ -2,8 +2,7 @@ import './moments.css'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { listSome } from '#base/list-some.js'
-import { momentsSince, type StackMomentJson } from '#model/backups/stack-moment.js'
-import { isAtLeast } from '#model/release.js'
+import type { StackMomentJson } from '#model/backups/stack-moment.js'
 import { describeOutcome } from '#model/stacks/revision-text.js'
 import type { RevisionJson } from '#model/stacks/stack-history.js'
 import { ErrorNote, Loading, Section } from '../components/layout.js'
@@ -11,7 +10,6 @@ import { Badge } from '../components/status.js'
 import { formatCount } from '../format.js'
 import { useCall } from '../live/hooks.js'
 import { mayDeploy } from '../live/rights.js'
-import { host } from '../live/state.js'
 import { paths } from '../paths.js'
 import { outcomeTones } from './history.js'
 import { arrangeMoments, type MomentDay } from './moment-rows.js'
@@ -31,15 +29,13 @@ interface MomentsProps {
 }
 
 /** The list of `skep restore` as a timeline. */
-export function Moments({ stack, revisions, hasServices, onWarnings }: MomentsProps): VNode | null {
+export function Moments({ stack, revisions, hasServices, onWarnings }: MomentsProps): VNode {
   const [choice, setChoice] = useState<MomentChoice>()
   const [started, setStarted] = useState<StartedRestore>()
   const [endedId, setEndedId] = useState('')
   const newest = revisions.at(-1)
   const version = [newest?.Number, newest?.Snapshot?.State, hasServices, endedId].join()
-  const skip = !isAtLeast(host.value?.version ?? '', momentsSince)
-  const { value: list, error } = useCall('restore.moments', stack, { everyMs: momentsEveryMs, version, skip })
-  if (skip) return null
+  const { value: list, error } = useCall('restore.moments', stack, { everyMs: momentsEveryMs, version })
   const close = (): void => setChoice(undefined)
   const days = arrangeMoments(list?.Moments ?? [], revisions)
   return (

@@ -105,17 +105,6 @@ describe('what the backup of a stack has for a new host', function () {
     assert.deepEqual([readPathsOf('shop'), await listWarnings()], [[], []])
   })
 
-  it('are no unasked paths of a node that does not know their limit', async () => {
-    await swarm.manager.setNode('n1', (node) => ({
-      ...node,
-      description: { ...must(node.description, 'a description'), engineVersion: '0.5.0' },
-    }))
-    await swarm.deploy('shop_web', [bind('/srv/films', true)], { node: 'n1' })
-    await swarm.backUpNow('shop')
-    assert.ok(swarm.orders.every(({ sources }) => sources.every(({ path }) => path === undefined)))
-    assert.match((await listWarnings()).join(), /leave out \/srv\/films/)
-  })
-
   it('are the earlier copies of such paths while their node is down', async () => {
     await swarm.deploy('proxy_web', [bind('/srv/conf', true)], { node: 'n2' })
     await swarm.backUpNow('proxy')

@@ -63,7 +63,7 @@ describe('the test of a backup', () => {
     await swarm.assertClean()
   })
 
-  it('ends a test whose copy an older release has sealed, and says that no page was asked for', async () => {
+  it('ends a test whose copy has none of the sites, and says that no page was asked for', async () => {
     await using swarm = await DrilledSwarm.start({ web: { labels: route } })
     await swarm.manager.create('shop_web', { labels: { [stackLabel]: 'shop', ...route } })
     await swarm.reach('starting')
