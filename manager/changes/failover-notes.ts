@@ -16,13 +16,10 @@ import {
 } from '#model/data/failover.js'
 import { localVolumeMounts, volumeUserOf } from '#model/data/local-volumes.js'
 import { imageVolumePathsOf, isSystemPath, keepsData } from '#model/data/task-data.js'
-import { nodeName } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { failoverLease } from '#model/services/task-lease.js'
-import { failoverSince } from '#model/settings/failover-settings.js'
 import { asksForFences, countManagers, hasAutoLabels } from '../data/rules/failover-policy.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { hasDefaults } from '../stacks/rules/defaults.js'
@@ -107,20 +104,13 @@ function describePrice(tx: ReadTx, stack: string, services: readonly Service[]):
 
 function describeMissing(tx: ReadTx, services: readonly Service[]): string[] {
   if (!services.some(({ spec }) => listFailoverMounts(spec).length > 0)) return []
-  const nodes = tx.list('node')
   const managers = countManagers(tx)
-  const older = nodes.filter((node) => node.description && !runsAtLeast(node, failoverSince)).map(nodeName)
   const isAutomatic = services.some((service) => asksForFences([{ service }]))
   return [
-    ...(nodes.length < 2 ? ['x-failover makes no standby copy until the swarm has a second node.'] : []),
+    ...(tx.count('node') < 2 ? ['x-failover makes no standby copy until the swarm has a second node.'] : []),
     ...(isAutomatic && managers < failoverManagersMin
       ? [
           `x-failover needs three managers, and the swarm has ${managers}. Until it has three, nothing is fenced, and nothing fails over by itself. The third one turns that on, without a deployment or a restart.`,
-        ]
-      : []),
-    ...(isAutomatic && older.length > 0
-      ? [
-          `x-failover needs skep ${failoverSince} on ${listNames(older)}. Until then, the data there does not fail over by itself.`,
         ]
       : []),
   ]

@@ -60,7 +60,7 @@ function findObstacle(tx: ReadTx, standby: VolumeStandby, slots: readonly BoundS
   if (kind === 'no-copy') return { Kind: 'first-copy' }
   if (kind === 'far-behind' || kind === 'before-restore') return { Kind: 'copy-behind' }
   if (kind !== 'unfenced') return { Kind: kind }
-  if (findFencelessCause(tx, standby.primaryId, slots) !== undefined) return { Kind: 'unfenced' }
+  if (findFencelessCause(tx, slots) !== undefined) return { Kind: 'unfenced' }
   // The key of one stack fences no service of another.
   const foreign = listWriters(tx, standby).find((task) => !isFenced(task) && !mayGetFence(tx, task))
   return foreign

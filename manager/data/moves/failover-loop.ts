@@ -169,7 +169,7 @@ function failoverAfterMs(tx: ReadTx, standby: VolumeStandby, nowMs: number, past
   const asks = ({ spec }: Service): boolean => hasAutoLabels(spec) || failoverOf(spec) === 'auto'
   // Without a task that waits, the promotion would lose data for nothing.
   const isAwaited = slots.some(({ service, slot }) => asks(service) && slotHasTask(tx, service.id, slot))
-  if (!isAwaited || findManualCause(tx, primaryId, slots)) return Infinity
+  if (!isAwaited || findManualCause(tx, slots)) return Infinity
   // A node that is ready stops its tasks when it is told to. One that flaps may be gone again in a moment.
   const trouble = findTrouble(tx, standby, nowMs)
   if (trouble !== undefined) return trouble === 'flapping' ? 0 : diskGraceMs

@@ -131,7 +131,7 @@ class FenceLoop implements LoopHandler {
 /** Without a node for the copy, a fence would stop the tasks for nothing. */
 function wantsFences(tx: ReadTx, standby: VolumeStandby, slots: readonly BoundSlot[]): boolean {
   const hasCopy = standby.everyMs > 0 && (standby.targetId !== '' || goodCopyOf(standby) !== undefined)
-  return hasCopy && findFencelessCause(tx, standby.primaryId, slots) === undefined
+  return hasCopy && findFencelessCause(tx, slots) === undefined
 }
 
 const isDown = (tx: ReadTx, nodeId: string): boolean => isDownOrRemoved(tx.get('node', nodeId))

@@ -32,7 +32,7 @@ export function joinByStack(tx: ReadTx, nodeId: string, groups: readonly VolumeG
   const sets: { key: string | undefined; targetIds: NodeId[]; groups: VolumeGroup[] }[] = []
   for (const group of groups.toSorted((a, b) => (a.volumes.join() < b.volumes.join() ? -1 : 1))) {
     const owner = findFailoverOwner(group)
-    const key = owner && `${owner} ${findManualCause(tx, nodeId, group.slots) === undefined}`
+    const key = owner && `${owner} ${findManualCause(tx, group.slots) === undefined}`
     const targetIds = key ? otherIds.filter((id) => mayGoTo(id, group)) : []
     const set = sets.find(
       (one) => key && one.key === key && (otherIds.length === 0 || one.targetIds.some((id) => targetIds.includes(id))),

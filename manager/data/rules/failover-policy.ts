@@ -3,11 +3,9 @@ import { asksForAutoPromotion, asksForManualPromotion } from '#model/data/auto-p
 import { failoverManagersMin, failoverOf, listFailoverMounts } from '#model/data/failover.js'
 import { localVolumesOf } from '#model/data/local-volumes.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { isFenced, refusesFence, stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
-import { failoverSince } from '#model/settings/failover-settings.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task } from '#model/task.js'
 import type { ReadTx } from '../../store/store.js'
@@ -17,9 +15,9 @@ type Users = readonly { service: Service }[]
 
 /**
  * - `manual`: nobody asks for an automatic failover, or a label overrules `x-failover`.
- * - `few-managers`, `older-node`: `x-failover` asks for it, and fences nothing until that has changed.
+ * - `few-managers`: `x-failover` asks for it, and fences nothing until that has changed.
  */
-export type ManualCause = 'manual' | 'few-managers' | 'older-node'
+export type ManualCause = 'manual' | 'few-managers'
 
 /**
  * - `unfenced`: a task may go on writing on the node. Without `task`, the node has yet to confirm its fences.
@@ -50,16 +48,14 @@ export function asksForFences(users: Users): boolean {
 }
 
 /** Why `x-failover` fences no task of these slots on the node. Undefined if it does. */
-export function findFencelessCause(tx: ReadTx, nodeId: string, users: Users): ManualCause | undefined {
+export function findFencelessCause(tx: ReadTx, users: Users): ManualCause | undefined {
   if (!asksForFences(users)) return 'manual'
-  if (countManagers(tx) < failoverManagersMin) return 'few-managers'
-  const node = tx.get('node', nodeId)
-  return node && !runsAtLeast(node, failoverSince) ? 'older-node' : undefined
+  return countManagers(tx) < failoverManagersMin ? 'few-managers' : undefined
 }
 
 /** Why the volumes of these slots on the node wait for a command. Undefined if their failover is meant to be automatic. */
-export function findManualCause(tx: ReadTx, nodeId: string, users: Users): ManualCause | undefined {
-  return users.some(({ service }) => hasAutoLabels(service.spec)) ? undefined : findFencelessCause(tx, nodeId, users)
+export function findManualCause(tx: ReadTx, users: Users): ManualCause | undefined {
+  return users.some(({ service }) => hasAutoLabels(service.spec)) ? undefined : findFencelessCause(tx, users)
 }
 
 /** The tasks on the primary that use the volumes and may run, as far as the managers have been told. */
@@ -78,7 +74,7 @@ export function listWriters(tx: ReadTx, { primaryId, volumes, last }: VolumeStan
  * slots of `groupWith(groupsOn(tx, primaryId), volumes)`. `planPromotion` has the conditions that also bind a user.
  */
 export function findFailoverObstacle(tx: ReadTx, standby: VolumeStandby, users: Users): FailoverObstacle | undefined {
-  const cause = findManualCause(tx, standby.primaryId, users)
+  const cause = findManualCause(tx, users)
   if (cause) return { kind: cause }
   const copy = goodCopyOf(standby)
   if (!copy) return { kind: 'no-copy' }

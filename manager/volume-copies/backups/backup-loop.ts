@@ -109,8 +109,6 @@ class BackupLoop implements LoopHandler {
         for (const nodeId of this.plans.keys()) this.askAtMs.set(nodeId, 0)
     } else if (change.table === 'node') {
       const { object: node, old } = change
-      this.arePlansStale ||=
-        this.plans.has(node.id) && node.description?.engineVersion !== old?.description?.engineVersion
       const hasReturned = canAnswer(node, questions.backupSchedules) && !canAnswer(old, questions.backupSchedules)
       if (hasReturned && this.deps.store.view().count('volumeBackup') > 0) this.askAtMs.set(change.object.id, 0)
     }

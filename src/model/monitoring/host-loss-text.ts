@@ -92,10 +92,6 @@ const causeTexts: Record<LossCauseKind, (words: CauseWords) => [reason: string, 
     `After such a loss, run "skep volume promote ${stack ?? cause.Name}". ${stack === undefined ? 'The volume label skep.promote=auto does that for you.' : '"x-failover: true" does that for you, unless a label overrules it.'}`,
   ],
   'few-managers': ({ name }) => [`${name} fails over by itself only with three managers`, threeManagers],
-  'older-node': ({ host }) => [
-    `the skepd of ${host} is too old to stop it when that host is cut off`,
-    `Upgrade ${host}.`,
-  ],
   unfenced: ({ name, turnOn, cause: { Detail } }) => [
     `${Detail === undefined ? 'a task' : `the ${Detail}`} would go on writing to ${name} if its host were only cut off`,
     Detail === undefined ? turnOn : 'Give that service "x-failover: true" too, or --stop-on-disconnect.',

@@ -3,7 +3,7 @@ import { groupBy } from '#base/group.js'
 /**
  * Why a service would stay down. Of its data:
  * - `no-copy`: the volume has no standby copy. `opted-out`: its file says so. `first-copy`: that copy is on its way.
- * - `manual`: the copy waits for a command. `few-managers`, `older-node`: that is why `x-failover` has no fence.
+ * - `manual`: the copy waits for a command. `few-managers`: it does until the swarm has three managers.
  * - `unfenced`: a task could go on writing. `first-fence`: its node has yet to confirm the fence.
  * - `copy-behind`: the copy is far behind, or from before a restore. `copy-unusable`: it has failed, or cannot be promoted.
  * - `directory`: the service stays with a directory of the host.
@@ -24,7 +24,6 @@ export type LossCauseKind =
   | 'first-copy'
   | 'manual'
   | 'few-managers'
-  | 'older-node'
   | 'unfenced'
   | 'first-fence'
   | 'copy-behind'

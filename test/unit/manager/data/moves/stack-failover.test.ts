@@ -157,15 +157,6 @@ describe('x-failover', () => {
     assert.ok(standby.allowedImages.has('n2 db:2'))
   })
 
-  it('fences nothing on a node of the release before', async () => {
-    await swarm.manager.setNode('n1', ({ managerStatus: _, ...node }) => ({
-      ...node,
-      description: { ...must(node.description, 'it has one'), engineVersion: '0.5.0' },
-    }))
-    await deploy('auto')
-    assert.deepEqual([standby.holders, placed().filter(({ fence }) => fence)], [['n2'], []])
-  })
-
   it('does not promote a copy that is far behind, until it has caught up', async () => {
     await deploy('auto')
     standby.stalled.add('receive')
