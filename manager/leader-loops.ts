@@ -19,6 +19,7 @@ import { expiryLoop } from './changes/expiry-loop.js'
 import { pendingPortsLoop } from './changes/pending-ports-loop.js'
 import { imageFollowLoop } from './changes/images/follow-loop.js'
 import { undoLoop } from './changes/undo-loop.js'
+import { RepositoryTurns } from './data/rules/repository-turns.js'
 import { backupLoop } from './volume-copies/backups/backup-loop.js'
 import { forgottenCopiesLoop } from './volume-copies/inventory/forgotten-copies.js'
 import { protectionRecorderLoop } from './volume-copies/inventory/protection-recorder.js'
@@ -72,6 +73,7 @@ import { rootRenewalLoop } from './trust/ca/renewal-loop.js'
 import { rotationLoop } from './trust/ca/rotation-loop.js'
 import { signingLoop } from './trust/ca/signing-loop.js'
 import { drillLoop } from './stack-copies/drill/drill-loop.js'
+import { stackBackupLoop } from './stack-copies/schedule/loop.js'
 import { hourlySnapshotLoop } from './stack-copies/snapshots/hourly-loop.js'
 import { snapshotLoop } from './stack-copies/snapshots/loop.js'
 
@@ -144,6 +146,13 @@ export function leaderLoops({
     confirmLead: () => raft.confirmRead(),
     areProblemsCurrent: () => problems.whyStuck() === undefined,
   }
+  const turns = new RepositoryTurns()
+  const stackBackups = {
+    ...asking,
+    turns,
+    holdersOf: (id: string) => dispatcher.images.holdersOf(id),
+    takeSwarmBackup: (key: string) => takeBackup({ ...deps, raft, identity }, key, randomKeyWorkFactor),
+  }
   const loginUses = new LoginUses()
   const loops: LeaderLoop[] = [
     signingLoop(
@@ -171,14 +180,8 @@ export function leaderLoops({
     standbyLoop({ ...asking, allowImage }),
     ...(deps.openCatalog ? [recoveryLoop({ ...asking, openCatalog: deps.openCatalog })] : []),
     restoreLoop(asking),
-    backupLoop({
-      ...asking,
-      stacks: deps.openCatalog && {
-        openCatalog: deps.openCatalog,
-        holdersOf: (id) => dispatcher.images.holdersOf(id),
-        takeSwarmBackup: (key) => takeBackup({ ...deps, raft, identity }, key, randomKeyWorkFactor),
-      },
-    }),
+    backupLoop({ ...asking, turns }),
+    ...(deps.openCatalog ? [stackBackupLoop({ ...stackBackups, openCatalog: deps.openCatalog })] : []),
     imageCopiesLoop({ ...asking, images: dispatcher.images }),
     privateImagesLoop({ ...asking, images: dispatcher.images, loginUses }),
     certificateLoop({ ...deps, log: deps.log.child({ part: 'https' }) }, httpSigner),

@@ -9,8 +9,6 @@ import { questions } from '#model/questions/questions.js'
 import { readReports, type Report } from './backup-reports.js'
 import { confinePlan } from './confined-plans.js'
 import { holdsSchedules, withoutHeldTime } from '../../activities/rules/schedule-hold.js'
-import type { StackBackupDeps } from '../../stack-copies/schedule/run.js'
-import { StackSchedules } from '../../stack-copies/schedule/stack-schedules.js'
 import { batch } from '../../store/batch.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
@@ -19,10 +17,10 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 import { planBackups, type BackupPlan } from '../../data/rules/backup-plans.js'
 import { repeatBackupsBeforeCreation } from '../../data/rules/lost-backups.js'
 import { findOwnBackup, withBackup } from '../../data/rules/recorded-backups.js'
+import type { RepositoryTurns } from '../../data/rules/repository-turns.js'
 
 export interface BackupLoopDeps extends LoopDeps, AskDeps {
-  /** Absent on a manager that cannot run restic itself, as in a simulation. */
-  stacks?: Omit<StackBackupDeps, keyof LoopDeps | keyof AskDeps> | undefined
+  turns: RepositoryTurns
 }
 
 /** Changes of the store are collected for this long, and a node whose backup runs or waits is asked this often. */
@@ -51,18 +49,13 @@ class BackupLoop implements LoopHandler {
   private readonly askAtMs = new Map<string, number>()
   /** By node. */
   private readonly questions: Jobs<Question>
-  /** The node that may write to each repository. restic cannot create or prune one while another host uses it. */
-  private readonly writers = new Map<string, string>()
   /** The latest reports by the ids of their records, until they are written. */
   private readonly reports = new Map<string, Report & { nodeId: string }>()
-  private readonly stacks: StackSchedules | undefined
 
   constructor(
     private readonly deps: BackupLoopDeps,
     private readonly loop: Loop,
   ) {
-    const isTaken = (repository: string): boolean => this.writers.has(repository)
-    this.stacks = deps.stacks && new StackSchedules({ ...deps, ...deps.stacks }, loop, isTaken)
     this.questions = loop.jobs({
       atOnce: askedAtOnce,
       run: async (question, signal) => {
@@ -79,7 +72,6 @@ class BackupLoop implements LoopHandler {
   }
 
   reset(tx: ReadTx): void {
-    this.stacks?.lookAgain()
     this.serviceIds.clear()
     for (const { id, spec } of tx.list('service')) if (mountsWithBackups(spec.task).length > 0) this.serviceIds.add(id)
     this.arePlansStale = true
@@ -88,7 +80,6 @@ class BackupLoop implements LoopHandler {
   }
 
   observe(change: StoreChange): void {
-    this.stacks?.observe(change)
     if (change.table === 'service') {
       const { id, spec } = change.object
       if (this.serviceIds.delete(id)) this.arePlansStale = true
@@ -115,12 +106,10 @@ class BackupLoop implements LoopHandler {
   }
 
   clockWasSet(): void {
-    this.stacks?.lookAgain()
     for (const nodeId of this.plans.keys()) this.askAtMs.set(nodeId, 0)
   }
 
   async run(): Promise<void> {
-    await this.stacks?.run()
     const { store } = this.deps
     const hasRecordsToClose = this.arePlansStale && store.view().count('volumeBackup') > 0
     const hasWork = this.serviceIds.size + this.plans.size + this.askAtMs.size > 0 || hasRecordsToClose
@@ -179,7 +168,7 @@ class BackupLoop implements LoopHandler {
       // An entry that is set again comes last, so the nodes take turns.
       this.askAtMs.delete(nodeId)
       if (canAnswer(view.get('node', nodeId), questions.backupSchedules)) this.askNode(view, nodeId)
-      else this.releaseRepositories(nodeId, [])
+      else this.deps.turns.keepOnly(nodeId, [])
     }
   }
 
@@ -196,7 +185,10 @@ class BackupLoop implements LoopHandler {
       if (report) this.reports.set(id, { ...report, nodeId })
     }
     const running = plans.filter(({ volume }) => reports.get(volume)?.isRunning)
-    this.releaseRepositories(nodeId, running)
+    this.deps.turns.keepOnly(
+      nodeId,
+      running.map(({ settings }) => settings.repository),
+    )
     if (idleMs < Infinity && !this.askAtMs.has(nodeId))
       this.askAtMs.set(nodeId, this.deps.clock.monotonicMs() + Math.min(idleMs, idleMaxMs))
   }
@@ -208,18 +200,10 @@ class BackupLoop implements LoopHandler {
     const record = view.get('volumeBackup', id)
     const [state, last] = [record?.schedule, record && findOwnBackup(record)]
     if (!state) return undefined
-    const isFree =
-      (this.writers.get(settings.repository) ?? nodeId) === nodeId && !this.stacks?.uses(settings.repository)
     // The source of a move is copied and then set aside, and the target has the volume only at the end.
     const isAtRest = view.movesOfVolume(volume).every(hasEnded) && !view.get('volumeLocation', id)?.restore
-    const mayStart = isFree && problem === '' && isAtRest
-    if (mayStart) this.writers.set(settings.repository, nodeId)
+    const mayStart = problem === '' && isAtRest && this.deps.turns.take(settings.repository, nodeId)
     return { volume, state, ...(last && { last }), ...(mayStart && { credentials }), ...(stack && { stack }) }
-  }
-
-  private releaseRepositories(nodeId: string, running: readonly BackupPlan[]): void {
-    for (const [repository, writer] of this.writers) if (writer === nodeId) this.writers.delete(repository)
-    for (const { settings } of running) this.writers.set(settings.repository, nodeId)
   }
 }
 
@@ -259,7 +243,7 @@ function closeRecord(tx: WriteTx, id: string): void {
   else tx.remove('volumeBackup', id)
 }
 
-/** The loop behind the scheduled backups of stacks, of the swarm, and of volumes with their own repositories. Start it while leading. */
+/** The loop behind the scheduled backups of volumes with their own repositories. Start it while leading. */
 export function backupLoop(deps: BackupLoopDeps): StoreLoop {
   return new StoreLoop(deps, BackupLoop)
 }

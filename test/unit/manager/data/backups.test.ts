@@ -3,6 +3,7 @@ import { must } from '#base/assert.js'
 import { unavailable } from '#base/errors.js'
 import { setScheduleHold } from '#manager/activities/rules/schedule-hold.js'
 import { findRepositories } from '#manager/control/backups.js'
+import { RepositoryTurns } from '#manager/data/rules/repository-turns.js'
 import { backupLoop } from '#manager/volume-copies/backups/backup-loop.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { Labels } from '#model/data/backup-labels.js'
@@ -50,7 +51,7 @@ describe("the scheduled backups of a service's volume", () => {
       if (orders.some(({ credentials }) => credentials !== undefined)) trusted.add(nodeId)
       return host(nodeId).scheduler.follow(orders)
     })
-    loop = backupLoop({ ...swarm.manager.deps, askNode })
+    loop = backupLoop({ ...swarm.manager.deps, askNode, turns: new RepositoryTurns() })
     loop.start()
   }
 

@@ -2,6 +2,8 @@ import { randomBytes } from 'node:crypto'
 import { must } from '#base/assert.js'
 import { delay } from '#base/clock.js'
 import { proposePlace } from '#manager/stack-copies/setup/propose-place.js'
+import { RepositoryTurns } from '#manager/data/rules/repository-turns.js'
+import { stackBackupLoop } from '#manager/stack-copies/schedule/loop.js'
 import { backupLoop } from '#manager/volume-copies/backups/backup-loop.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { ReadTx } from '#manager/store/store.js'
@@ -12,6 +14,7 @@ import type { ContainerSpec, MountSpec } from '#model/containers/container-spec.
 import type { Control } from '#model/control.js'
 import type { NamedImage } from '#model/images/pinned-image.js'
 import type { NodeState } from '#model/node.js'
+import type { BackupOrder, BackupReports } from '#model/data/backup-record.js'
 import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -52,13 +55,15 @@ export class ScheduleFixture implements AsyncDisposable {
   readonly handedImages: string[] = []
   /** How often the swarm's state was taken. */
   swarmCount = 0
-  private loop: StoreLoop
+  /** The answer of the nodes about the backups of single volumes. */
+  followOrders = (_orders: BackupOrder[]): BackupReports => ({ reports: [], idleMs: 3_600_000 })
+  private loops: StoreLoop[]
 
   private constructor(readonly manager: TestManager) {
     manager.leaveOut('backup loop')
     this.catalog = new MemoryCatalog(manager.clock)
     this.control = controlFixture(Object.assign({}, manager, { cluster: manager.raft })).control
-    this.loop = this.startLoop()
+    this.loops = this.startLoops()
   }
 
   /** It is 04:00, so the first night is far away. */
@@ -70,7 +75,7 @@ export class ScheduleFixture implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.loop[Symbol.asyncDispose]()
+    await this.stopLoops()
     await this.manager[Symbol.asyncDispose]()
   }
 
@@ -123,11 +128,15 @@ export class ScheduleFixture implements AsyncDisposable {
   }
 
   async replaceLeader(): Promise<void> {
-    await this.loop[Symbol.asyncDispose]()
-    this.loop = this.startLoop()
+    await this.stopLoops()
+    this.loops = this.startLoops()
   }
 
-  private startLoop(): StoreLoop {
+  private async stopLoops(): Promise<void> {
+    for (const loop of this.loops) await loop[Symbol.asyncDispose]()
+  }
+
+  private startLoops(): StoreLoop[] {
     const askNode = nodesAnswering(
       questions.backupJob,
       async (nodeId, { kind, order }, signal) => {
@@ -139,15 +148,16 @@ export class ScheduleFixture implements AsyncDisposable {
       },
       nodesAnswering(
         questions.backupSchedules,
-        () => ({ reports: [], idleMs: 3_600_000 }),
+        (_nodeId, orders) => this.followOrders(orders),
         nodesAnswering(questions.namedImage, (nodeId, name) => this.findImage(nodeId, name)),
       ),
     )
     const holdersOf = (id: string): string[] => (this.faults.has(id) ? [] : ['n2'])
     const stacks = { openCatalog: this.catalog.open, holdersOf, takeSwarmBackup: () => this.takeState() }
-    const loop = backupLoop({ ...this.manager.deps, askNode, stacks })
-    loop.start()
-    return loop
+    const deps = { ...this.manager.deps, askNode, turns: new RepositoryTurns() }
+    const loops = [backupLoop(deps), stackBackupLoop({ ...deps, ...stacks })]
+    for (const loop of loops) loop.start()
+    return loops
   }
 
   private findImage(nodeId: string, name: string): NamedImage | undefined {

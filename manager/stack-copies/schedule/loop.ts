@@ -13,15 +13,20 @@ import { stepOf, type StackBackupDeps } from './run.js'
 import { Runner, type BackupJob } from './runner.js'
 import { findBackupBlocker, surveyStack, type Survey } from './survey.js'
 import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
+import type { RepositoryTurns } from '../../data/rules/repository-turns.js'
 import { batch } from '../../store/batch.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
-import type { StoreChange } from '../../store/store-loop.js'
+import { StoreLoop, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import type { ReadTx, TableName } from '../../store/store.js'
 import { listRemovals } from '../rules/backup-removals.js'
 import { findBackupPlace } from '../rules/place.js'
 import { groupSavedServices } from '../rules/policy.js'
 import { nextRecord, putRecord } from '../rules/records.js'
+
+export interface StackBackupLoopDeps extends StackBackupDeps {
+  turns: RepositoryTurns
+}
 
 /** Changes of the store are collected for this long. */
 const tickMs = 2_000
@@ -41,10 +46,11 @@ const unrelatedTables: readonly TableName[] = [
 ]
 
 /**
- * The part of the backup loop that serves the swarm's place. It starts the backups of stacks, then that of the swarm, and
- * last the check of the repository. A new leader finds in the records what is still due.
+ * Serves the repository of `skep backup setup`. It starts the backups of stacks, then that of the swarm, and last the check
+ * of the repository. A new leader finds in the records what is still due.
  */
-export class StackSchedules {
+class StackBackupLoop implements LoopHandler {
+  readonly name = 'stack backups'
   private isStale = true
   private readonly runner: Runner
   private readonly earlyRuns = new EarlyRuns()
@@ -56,11 +62,9 @@ export class StackSchedules {
   private waitsSinceMs = new Map<string, number>()
   private readonly returnedNodeIds = new Set<string>()
 
-  /** `isTaken` says whether a node has its turn at a repository, for the schedule of a volume. */
   constructor(
-    private readonly deps: StackBackupDeps,
+    private readonly deps: StackBackupLoopDeps,
     private readonly loop: Loop,
-    private readonly isTaken: (repository: string) => boolean,
   ) {
     this.runner = new Runner(deps)
     const common = {
@@ -76,20 +80,15 @@ export class StackSchedules {
     })
     this.checks = loop.jobs<BackupPlace>({ ...common, run: (place, signal) => this.runner.check(place, signal) })
     this.removals = loop.jobs<BackupPlace>({ ...common, run: (place, signal) => this.runner.remove(place, signal) })
+    deps.turns.watchStacks(() => this.listRepositoriesInUse())
   }
 
-  uses(repository: string): boolean {
-    const places = [
-      ...this.backups.running().map(({ place }) => place),
-      ...this.checks.running(),
-      ...this.removals.running(),
-    ]
-    return places.some((place) => place.repository === repository)
+  reset(): void {
+    this.lookAgain()
   }
 
-  lookAgain(): void {
-    this.isStale = true
-    this.loop.cancelTimer('stacks-tick')
+  clockWasSet(): void {
+    this.lookAgain()
   }
 
   observe(change: StoreChange): void {
@@ -110,18 +109,32 @@ export class StackSchedules {
   }
 
   async run(): Promise<void> {
-    if (!this.isStale || this.loop.hasTimer('stacks-tick')) return
+    if (!this.isStale || this.loop.hasTimer('tick')) return
     this.isStale = false
     const { store } = this.deps
     const view = store.view()
     if (!findBackupPlace(view)) return this.returnedNodeIds.clear()
-    this.loop.wakeAfter('stacks-tick', tickMs)
-    this.loop.cancelTimer('stacks-due')
+    this.loop.wakeAfter('tick', tickMs)
+    this.loop.cancelTimer('due')
     const services = groupSavedServices(view)
     const stacks = [...services.keys()].filter((stack) => stack !== wholeSwarm)
     const surveys = [...stacks, wholeSwarm].flatMap((one) => surveyStack(view, one, services.get(one) ?? []) ?? [])
     await this.writeRecords(view, surveys)
     this.startDueWork(store.view(), surveys)
+  }
+
+  private lookAgain(): void {
+    this.isStale = true
+    this.loop.cancelTimer('tick')
+  }
+
+  private listRepositoriesInUse(): string[] {
+    const places = [
+      ...this.backups.running().map(({ place }) => place),
+      ...this.checks.running(),
+      ...this.removals.running(),
+    ]
+    return places.map(({ repository }) => repository)
   }
 
   private async writeRecords(view: ReadTx, surveys: readonly Survey[]): Promise<void> {
@@ -204,7 +217,7 @@ export class StackSchedules {
   private findTurnHolder({ repository }: BackupPlace): string | undefined {
     if (this.checks.running().length > 0) return 'the check of the repository'
     if (this.removals.running().length > 0) return 'the removal of backups'
-    if (!this.isTaken(repository)) return undefined
+    if (!this.deps.turns.isTakenByNode(repository)) return undefined
     this.wakeWithin(tickMs)
     return "a volume's backup to the same repository"
   }
@@ -236,11 +249,16 @@ export class StackSchedules {
   }
 
   private wakeWithin(delayMs: number): void {
-    this.loop.wakeWithin('stacks-due', Math.max(1, delayMs), () => this.lookAgain())
+    this.loop.wakeWithin('due', Math.max(1, delayMs), () => this.lookAgain())
   }
 }
 
 /** The removal of backups locks the repository, which would hold up a restore. */
 function mayDelete(view: ReadTx): boolean {
   return !holdsSchedules(view) && !view.list('stackRestore').some(({ id }) => isBeingRestored(view, id))
+}
+
+/** The loop behind the backups of stacks and of the swarm. Start it while leading. */
+export function stackBackupLoop(deps: StackBackupLoopDeps): StoreLoop {
+  return new StoreLoop(deps, StackBackupLoop)
 }
