@@ -38,8 +38,8 @@ export function registryAuth(headers: IncomingHttpHeaders): AuthConfig {
 }
 
 /**
- * Decodes a service's login for an image. It is empty if the login names another registry, as in a spec that an older
- * manager has written. Throws `invalid`.
+ * Decodes a service's login for an image. It is empty if the login names another registry.
+ * Throws `invalid`.
  */
 export function serviceLogin(encoded: string | undefined, image: string): AuthConfig {
   const login = registryAuth({ 'x-registry-auth': encoded })

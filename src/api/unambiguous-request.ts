@@ -21,7 +21,7 @@ const pathFaults: readonly [RegExp, string][] = [
 const queryFaults: readonly [RegExp, string][] = [
   // URLSearchParams drops it, and Go takes it for a part of the first name.
   [/^\?/, 'has a second question mark'],
-  // Go drops such a parameter, and older releases split it.
+  // Go drops such a parameter, and its earlier versions split it.
   [/;/, 'has a semicolon without percent-encoding'],
   [/%(?![\da-f]{2})/i, 'has a percent sign that encodes nothing'],
 ]

@@ -49,7 +49,6 @@ export const errorCodes = [
   'out-of-sequence',
   'no-such-image',
   /** Docker's route cannot change the content of a secret or config. */
-  'only-labels-change',
   /** The managers have refused a request for several changes as a whole. */
   'changes-refused',
   /** The secret stays, because it opens backups. */

@@ -46,7 +46,7 @@ export async function findUnreachableSites(context: Visitor, stack?: string): Pr
   const { network } = context
   const hostName = findRemoteHost(context.host)
   if (hostName === undefined) return []
-  // A worker and an older daemon list no sites.
+  // A worker and Docker's engine list no sites.
   const sites = await listPublicSites(context, stack).catch(() => [])
   if (sites.length === 0) return []
   const ofHost = resolve(network, hostName)

@@ -1,9 +1,7 @@
 import type { Readable } from 'node:stream'
-import { errorCodeOf, StatusError } from '#base/errors.js'
 import { fileTypeHeader, type BackupContents, type BackupList, type SavedFile } from '#model/backups/backup-contents.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import { recoveryHeaders } from '#model/backups/recovery-file.js'
-import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import type { Client } from './client.js'
 
 export interface BackupChoice {
@@ -25,17 +23,17 @@ export class BackupContentsClient {
   constructor(private readonly client: Client) {}
 
   list(place?: BackupPlace): Promise<BackupList> {
-    return this.client.json<BackupList>('GET', '/skep/v1/backups', { headers: recoveryHeaders(place) }).catch(explain)
+    return this.client.json<BackupList>('GET', '/skep/v1/backups', { headers: recoveryHeaders(place) })
   }
 
   inspect({ stack, at, place }: BackupChoice): Promise<BackupContents> {
     const options = { query: { at }, headers: recoveryHeaders(place) }
-    return this.client.json<BackupContents>('GET', pathOf(stack, 'contents'), options).catch(explain)
+    return this.client.json<BackupContents>('GET', pathOf(stack, 'contents'), options)
   }
 
   listFiles({ stack, at, place }: BackupChoice, from: ServicePath): Promise<SavedFile[]> {
     const options = { query: { at, ...from }, headers: recoveryHeaders(place) }
-    return this.client.json<SavedFile[]>('GET', pathOf(stack, 'files'), options).catch(explain)
+    return this.client.json<SavedFile[]>('GET', pathOf(stack, 'files'), options)
   }
 
   async readArchive(
@@ -43,19 +41,11 @@ export class BackupContentsClient {
     from: ServicePath,
   ): Promise<{ isFolder: boolean; archive: Readable }> {
     const options = { query: { at, ...from }, headers: recoveryHeaders(place) }
-    const archive = await this.client.send('GET', pathOf(stack, 'archive'), options).catch(explain)
+    const archive = await this.client.send('GET', pathOf(stack, 'archive'), options)
     return { isFolder: archive.headers[fileTypeHeader] === 'dir', archive }
   }
 }
 
 function pathOf(stack: string, part: string): string {
   return `/skep/v1/stacks/${encodeURIComponent(stack)}/backup/${part}`
-}
-
-function explain(thrown: unknown): never {
-  if (errorCodeOf(thrown) !== 'no-route') throw thrown
-  throw new StatusError(
-    'unsupported',
-    `this daemon knows no backups of stacks: use one with skep ${stackBackupsSince} or later`,
-  )
 }

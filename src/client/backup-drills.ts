@@ -3,7 +3,7 @@ import type { Client } from './client.js'
 
 const pathOf = (stack: string): string => `/skep/v1/stacks/${encodeURIComponent(stack)}/backup-test`
 
-/** Not in Docker's API: tests the backups of stacks. Needs skep 0.5.0 or later. */
+/** Not in Docker's API: tests the backups of stacks. */
 export class BackupDrillsClient {
   constructor(private readonly client: Client) {}
 

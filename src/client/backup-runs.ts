@@ -1,7 +1,6 @@
 import { text } from 'node:stream/consumers'
-import { errorCodeOf, StatusError } from '#base/errors.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
-import { backupControlSince, type RemovalRequest } from '#model/backups/backup-removal.js'
+import type { RemovalRequest } from '#model/backups/backup-removal.js'
 import {
   backupPlacePath,
   backupRunsPath,
@@ -15,7 +14,7 @@ import { parseRecoveryFile, recoveryHeaders } from '#model/backups/recovery-file
 import { credentialsHeader } from '#model/data/volume-backup.js'
 import type { Client } from './client.js'
 
-/** Not in Docker's API: sets up the backups of stacks, and starts them. Needs skep 0.5.0 or later. */
+/** Not in Docker's API: sets up the backups of stacks, and starts them. */
 export class BackupRunsClient {
   constructor(private readonly client: Client) {}
 
@@ -38,18 +37,18 @@ export class BackupRunsClient {
   }
 
   async setRetention(keep: string): Promise<void> {
-    await this.client.json('PUT', `${backupPlacePath}/retention`, { body: { Keep: keep } }).catch(explain)
+    await this.client.json('PUT', `${backupPlacePath}/retention`, { body: { Keep: keep } })
   }
 
   forecast(): Promise<BackupForecastJson> {
-    return this.client.json<BackupForecastJson>('GET', `${backupPlacePath}/forecast`).catch(explain)
+    return this.client.json<BackupForecastJson>('GET', `${backupPlacePath}/forecast`)
   }
 
   /** Returns the id under which `list` shows the removal until it has ended. */
   async remove({ stack, backupIds, isAll, isDryRun }: RemovalRequest): Promise<string> {
     const path = `/skep/v1/stacks/${encodeURIComponent(stack)}/backup/removal`
     const body = { IDs: backupIds, All: isAll, DryRun: isDryRun }
-    return (await this.client.json<{ ID: string }>('POST', path, { body }).catch(explain)).ID
+    return (await this.client.json<{ ID: string }>('POST', path, { body })).ID
   }
 
   /** Without names, it means all stacks of the user. */
@@ -60,9 +59,4 @@ export class BackupRunsClient {
   list(): Promise<BackupRunJson[]> {
     return this.client.json('GET', backupRunsPath)
   }
-}
-
-function explain(thrown: unknown): never {
-  if (errorCodeOf(thrown) !== 'no-route') throw thrown
-  throw new StatusError('unsupported', `this daemon is too old for that: upgrade it to skep ${backupControlSince}`)
 }

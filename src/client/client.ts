@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
-import { errnoOf, invalid, StatusError } from '#base/errors.js'
+import { errnoOf, errorCodeOf, invalid, StatusError } from '#base/errors.js'
 import { clientNameHeader } from '#model/access/actor.js'
 import {
   DaemonError,
@@ -13,6 +13,7 @@ import {
   type SshDialer,
 } from './http.js'
 import { parseHost } from './host.js'
+import { explainMissingRoute } from './missing-route.js'
 import { connectNode } from './node-connection.js'
 
 /** The newest version this client speaks. */
@@ -40,7 +41,8 @@ export interface ClientOptions {
 
 /**
  * The Engine API of one daemon: JSON, streams and hijacked connections, with the version that both sides support. Other
- * files in this directory have the methods for each noun.
+ * files in this directory have the methods for each noun. A call of one of skep's own routes throws `unsupported` if the
+ * daemon lacks it.
  */
 export class Client {
   readonly http: HttpClient
@@ -71,20 +73,20 @@ export class Client {
   }
 
   async json<T>(method: string, path: string, options: CallOptions = {}): Promise<T> {
-    const call = async (): Promise<T> =>
-      this.http.json<T>(method, await this.versionedPath(path), this.withName(method, options))
+    const call = (): Promise<T> =>
+      this.request(method, path, (versioned) => this.http.json<T>(method, versioned, this.withName(method, options)))
     if (method !== 'GET' || !this.options.dial) return call()
     // Another manager can answer a read, so a command that waits for a deployment outlives its manager.
     return call().catch((thrown: unknown) => {
-      if (options.signal?.aborted || thrown instanceof DaemonError) throw thrown
+      if (options.signal?.aborted || thrown instanceof DaemonError || errorCodeOf(thrown) === 'no-route') throw thrown
       if (!(this.options.managers?.doubt() ?? isBrokenConnection(thrown))) throw thrown
       return call()
     })
   }
 
   /** The answer, with its body unread. */
-  async send(method: string, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
-    return this.http.send(method, await this.versionedPath(path), this.withName(method, options))
+  send(method: string, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
+    return this.request(method, path, (versioned) => this.http.send(method, versioned, this.withName(method, options)))
   }
 
   /** The JSON objects of a streamed answer (`/events`, `/images/load`), one per line. */
@@ -99,14 +101,22 @@ export class Client {
     }
   }
 
-  async hijack(method: string, path: string, options: CallOptions = {}): Promise<HijackedConnection> {
-    return this.http.hijack(method, await this.versionedPath(path), options)
+  hijack(method: string, path: string, options: CallOptions = {}): Promise<HijackedConnection> {
+    return this.request(method, path, (versioned) => this.http.hijack(method, versioned, options))
   }
 
   /** The API version, which the first call requests from the daemon. */
   async apiVersion(): Promise<string> {
     this.version ??= await this.negotiate()
     return this.version
+  }
+
+  private async request<T>(method: string, path: string, send: (versioned: string) => Promise<T>): Promise<T> {
+    try {
+      return await send(await this.versionedPath(path))
+    } catch (thrown) {
+      throw explainMissingRoute(thrown, method, path)
+    }
   }
 
   private withName(method: string, options: CallOptions): CallOptions {

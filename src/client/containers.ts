@@ -216,7 +216,7 @@ export class ContainersClient {
     return { stat: pathStatOf(answer), archive: answer }
   }
 
-  /** Unpacks a tar archive into a directory of the container. `keepOwners` is not in Docker's API, and nodes before 0.6.0 ignore it. */
+  /** Unpacks a tar archive into a directory of the container. `keepOwners` is not in Docker's API. */
   async writeArchive(
     ref: string,
     path: string,

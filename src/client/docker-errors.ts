@@ -7,7 +7,6 @@ const dockerTexts: readonly [ErrorCode, RegExp][] = [
   ['not-a-manager', /not a swarm manager/i],
   ['out-of-sequence', /out of sequence/],
   ['no-such-image', /no such image/i],
-  ['only-labels-change', /only updates to Labels are allowed/],
 ]
 
 /** The code for an error of the Engine API that has Docker's text. */

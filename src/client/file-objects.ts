@@ -1,17 +1,6 @@
-import { errorCodeOf, StatusError } from '#base/errors.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/engine-api/secret.js'
-import { stackFileHeader } from '#model/stacks/stack.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
-
-export interface WriteOptions {
-  /** The request is a step of a stack's deployment, so `stack rm` removes the object. */
-  isFromFile?: boolean
-}
-
-export function headersOf({ isFromFile }: WriteOptions = {}): { headers?: Record<string, string> } {
-  return isFromFile ? { headers: { [stackFileHeader]: '1' } } : {}
-}
 
 /** Secrets or configs. `ref` is an id, a name or a unique prefix of an id. */
 export class FileObjectsClient<Item, Spec extends { Name?: string }> {
@@ -29,15 +18,13 @@ export class FileObjectsClient<Item, Spec extends { Name?: string }> {
   }
 
   /** `Data` is base64. Returns the id. */
-  async create(spec: Spec, options?: WriteOptions): Promise<string> {
-    return (
-      await this.client.json<{ ID: string }>('POST', `${this.path}/create`, { body: spec, ...headersOf(options) })
-    ).ID
+  async create(spec: Spec): Promise<string> {
+    return (await this.client.json<{ ID: string }>('POST', `${this.path}/create`, { body: spec })).ID
   }
 
   /** Only labels can change. `version` is the last one that was read, and the daemon refuses outdated ones. */
-  update(id: string, version: number, spec: Spec, options?: WriteOptions): Promise<void> {
-    return this.client.json('POST', `${this.at(id)}/update`, { query: { version }, body: spec, ...headersOf(options) })
+  update(id: string, version: number, spec: Spec): Promise<void> {
+    return this.client.json('POST', `${this.at(id)}/update`, { query: { version }, body: spec })
   }
 
   /**
@@ -49,22 +36,11 @@ export class FileObjectsClient<Item, Spec extends { Name?: string }> {
     version: number,
     spec: Spec,
     exceptServices: readonly string[] = [],
-    options?: WriteOptions & { dropsOld?: boolean },
+    options?: { dropsOld?: boolean },
   ): Promise<string> {
     const path = `/skep/v1${this.at(id)}/content`
     const body = { Spec: spec, ExceptServices: exceptServices, ...(options?.dropsOld && { DropOld: true }) }
-    try {
-      return (await this.client.json<{ ID: string }>('POST', path, { query: { version }, body, ...headersOf(options) }))
-        .ID
-    } catch (thrown) {
-      if (errorCodeOf(thrown) !== 'no-route') throw thrown
-      const what = this.path.slice(1, -1)
-      throw new StatusError(
-        'unsupported',
-        `this daemon cannot change the content of ${what} ${spec.Name ?? id}: update the daemon, or give the ${what} another name`,
-        { cause: thrown },
-      )
-    }
+    return (await this.client.json<{ ID: string }>('POST', path, { query: { version }, body })).ID
   }
 
   remove(ref: string): Promise<void> {

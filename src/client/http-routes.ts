@@ -8,7 +8,7 @@ import type {
 } from '#model/http/http-status.js'
 import type { Client } from './client.js'
 
-/** Not in Docker's API: the HTTP routes of the swarm. Needs a manager of 0.2.0 or later. */
+/** Not in Docker's API: the HTTP routes of the swarm. Needs a manager. */
 export class HttpRoutesClient {
   constructor(private readonly client: Client) {}
 

@@ -1,4 +1,4 @@
-import { errorCodeOf, invalid, StatusError } from '#base/errors.js'
+import { invalid } from '#base/errors.js'
 import {
   issuersPath,
   type IssuerChangeJson,
@@ -7,7 +7,6 @@ import {
   type IssuerSpecJson,
   type RuleSpecJson,
 } from '#model/access/issuer-json.js'
-import { issuersSince, issuerUpdatesSince } from '#model/access/issuer.js'
 import type { Client } from './client.js'
 
 /** Not in Docker's API: the issuers whose tokens a swarm exchanges for keys. */
@@ -18,14 +17,12 @@ export class IssuersClient {
     return this.call('GET', issuersPath)
   }
 
-  async add(spec: IssuerSpecJson): Promise<IssuerSavedJson> {
-    // Managers of 0.4.0 answer without a body.
-    return (await this.call<IssuerSavedJson | undefined>('POST', issuersPath, spec)) ?? { Warnings: [] }
+  add(spec: IssuerSpecJson): Promise<IssuerSavedJson> {
+    return this.call('POST', issuersPath, spec)
   }
 
   async update(name: string, change: IssuerChangeJson): Promise<IssuerSavedJson> {
-    const needs = `updates of issuers need skep ${issuerUpdatesSince}`
-    return this.call('POST', `${issuersPath}/${pathPart(name)}`, change, needs)
+    return this.call('POST', `${issuersPath}/${pathPart(name)}`, change)
   }
 
   async remove(name: string): Promise<void> {
@@ -40,18 +37,8 @@ export class IssuersClient {
     await this.call('DELETE', `${issuersPath}/${pathPart(name)}/rules/${pathPart(id)}`)
   }
 
-  private async call<T>(
-    method: string,
-    path: string,
-    body?: object,
-    needs = `issuers need skep ${issuersSince}`,
-  ): Promise<T> {
-    try {
-      return await this.client.json(method, path, body && { body })
-    } catch (thrown) {
-      if (errorCodeOf(thrown) !== 'no-route') throw thrown
-      throw new StatusError('unsupported', `${needs} or later: upgrade the managers`)
-    }
+  private call<T>(method: string, path: string, body?: object): Promise<T> {
+    return this.client.json(method, path, body && { body })
   }
 }
 

@@ -1,7 +1,6 @@
 import type { EndpointSettings, Network, NetworkCreateResponse } from '#model/engine-api/network.js'
 import type { ServiceTrace, TraceRequest } from '#model/networks/service-trace.js'
 import type { Client } from './client.js'
-import { headersOf, type WriteOptions } from './file-objects.js'
 import { filterText, type FilterValues } from './filters.js'
 
 export type NetworkCreate = Omit<Network, 'Id' | 'Created' | 'Containers' | 'Peers'>
@@ -18,8 +17,8 @@ export class NetworksClient {
     return this.client.json('GET', at(ref), { query: { ...options } })
   }
 
-  create(body: NetworkCreate, options?: WriteOptions): Promise<NetworkCreateResponse> {
-    return this.client.json('POST', '/networks/create', { body, ...headersOf(options) })
+  create(body: NetworkCreate): Promise<NetworkCreateResponse> {
+    return this.client.json('POST', '/networks/create', { body })
   }
 
   remove(ref: string): Promise<void> {

@@ -1,4 +1,3 @@
-import { kindOf, StatusError } from '#base/errors.js'
 import type { AppliedChangesJson, ChangePlanJson } from '#model/stacks/change-plan.js'
 import type { ConfigSpec, SecretSpec } from '#model/engine-api/secret.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
@@ -18,8 +17,6 @@ export interface Changes {
   RolledBackServices?: string[]
   /** The entries of `Services` that keep their build although their tasks are replaced by force. */
   RestartedServices?: string[]
-  /** Only for a plan: images for which a daemon of 0.4.0 takes the builds that are tagged `TAG.skep-plan`. */
-  PlannedImages?: string[]
   /** Credentials for the services' images, by the services' names, as in `X-Registry-Auth`. */
   RegistryAuth?: Record<string, string>
   /** The stack that the objects belong to. */
@@ -32,13 +29,13 @@ export interface Changes {
   Builds?: string[]
   /** The git commit that the stack is deployed from, for its history. */
   Commit?: string
-  /** The first line of that commit's message. A daemon before 0.5.0 ignores it. */
+  /** The first line of that commit's message. */
   Subject?: string
-  /** As `--lifetime` takes it: `7d`, `7d,volumes` or `none`. A daemon before 0.4.0 ignores it. */
+  /** As `--lifetime` takes it: `7d`, `7d,volumes` or `none`. */
   Lifetime?: string
-  /** Gives the stack the defaults of `skep deploy` for good. A daemon before 0.5.0 ignores it. */
+  /** Gives the stack the defaults of `skep deploy` for good. */
   Defaults?: boolean
-  /** New services are created stopped, and those that are stopped stay so. A daemon before 0.6.0 ignores it. */
+  /** New services are created stopped, and those that are stopped stay so. */
   Stopped?: boolean
   /**
    * Says that these changes are a whole Compose file, so that a stack with the defaults loses what they lack, except data.
@@ -48,7 +45,7 @@ export interface Changes {
   File?: { InactiveServices?: string[]; ExposedServices?: string[]; CreatablePaths?: string[] }
   /** The location of the project. Only a stack with the defaults stores it. */
   Origin?: StackOriginJson
-  /** What the file was read from. Only a stack with the defaults stores it. A daemon before 0.6.0 ignores it. */
+  /** What the file was read from. Only a stack with the defaults stores it. */
   Inputs?: StackInputsJson
   /** In place of objects: see `StacksClient.prepareRollback`. */
   RollbackTo?: number
@@ -62,39 +59,12 @@ export interface Changes {
 export class PlansClient {
   constructor(private readonly client: Client) {}
 
-  /** Throws `unsupported` if the daemon or the swarm's leader makes no plans. */
-  async make(changes: Changes): Promise<ChangePlanJson> {
-    try {
-      const plan = await this.client.json<Partial<ChangePlanJson>>('POST', '/skep/v1/plan', {
-        body: changes,
-        isRepeatable: true,
-      })
-      if (plan.Changes && plan.Errors && plan.Id !== undefined) return plan as ChangePlanJson
-    } catch (thrown) {
-      // Everything that the plan misses is in its errors, so only the route itself can be missing.
-      if (kindOf(thrown) !== 'notFound') throw thrown
-    }
-    throw new StatusError(
-      'unsupported',
-      'this daemon makes no plans: it is an older release of skep, or another engine. Update it, or go on without a plan',
-    )
+  make(changes: Changes): Promise<ChangePlanJson> {
+    return this.client.json('POST', '/skep/v1/plan', { body: changes, isRepeatable: true })
   }
 
-  /**
-   * Makes all of the changes or none. With `planId`, throws `conflict` unless that is still their plan. Throws `unsupported`
-   * if the daemon or the swarm's leader is too old for it.
-   */
-  async apply(changes: Changes, planId?: string): Promise<AppliedChangesJson> {
-    try {
-      return await this.client.json('POST', '/skep/v1/apply', { query: { plan: planId }, body: changes })
-    } catch (thrown) {
-      // An object that is missing makes the request invalid, so only the route itself can be not found.
-      if (kindOf(thrown) !== 'notFound') throw thrown
-      throw new StatusError(
-        'unsupported',
-        'this daemon cannot apply a deployment: it is an older release of skep, or another engine. Update it, or create and update the objects one by one',
-        { cause: thrown },
-      )
-    }
+  /** Makes all of the changes or none. With `planId`, throws `conflict` unless that is still their plan. */
+  apply(changes: Changes, planId?: string): Promise<AppliedChangesJson> {
+    return this.client.json('POST', '/skep/v1/apply', { query: { plan: planId }, body: changes })
   }
 }

@@ -1,16 +1,12 @@
-import { StatusError } from '#base/errors.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { AskedImage, FoundImage } from '#model/engine-api/image.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { withLatestTag, splitReference } from '#model/images/image-reference.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
 import { isPinnedForm, keptDigestWarning } from '#model/images/pinned-digest.js'
-import { approvedBuildsSince } from '#model/images/planned-build.js'
-import { isOldNewBuild } from '#model/monitoring/stored-text.js'
-import { isAtLeast } from '#model/release.js'
 import { registryAuthOf } from './config/credentials/store.js'
 import type { EngineApi } from './engine.js'
-import { changesOf, forceUpdate, type ServiceUpdate } from './service-updates.js'
+import { forceUpdate, type ServiceUpdate } from './service-updates.js'
 
 export interface ImageDeps {
   api: EngineApi
@@ -35,7 +31,7 @@ async function lookUpImage(deps: ImageDeps, image: string): Promise<FoundImage> 
 }
 
 /**
- * Looks the images up with one request, for `pinImage`. A daemon that does not take it is asked for each image later.
+ * Looks the images up with one request, for `pinImage`. If that fails, each image is asked for later.
  * `running` are the images that services have, with their digests.
  */
 export async function lookUpImages(
@@ -163,21 +159,9 @@ export async function sentAuth(deps: ImageDeps, spec: ServiceSpec, wanted: boole
   return auth === undefined ? {} : { auth }
 }
 
-/** Whether the daemon knows planned builds, and restarts that keep the image. An older one ignores their parameters. */
-export async function keepsUnapprovedBuilds(api: EngineApi): Promise<boolean> {
-  return isAtLeast((await api.system.version()).Version ?? '', approvedBuildsSince)
-}
-
-/** Replaces all tasks, and keeps the image. Throws `unsupported` if an older daemon would take a newer build. */
-export async function prepareRestart(api: EngineApi, service: SwarmService): Promise<ServiceUpdate> {
+/** Replaces all tasks, and keeps the image. */
+export function prepareRestart(service: SwarmService): ServiceUpdate {
   const spec = structuredClone(service.Spec ?? {})
   forceUpdate(spec)
-  const update: ServiceUpdate = { service, spec, keepImage: true }
-  if (!hasPinnedImage(service) || (await keepsUnapprovedBuilds(api))) return update
-  const { Changes: changes } = await api.plans.make(changesOf(update))
-  if (!changes.some(({ Differences: found }) => found.some(isOldNewBuild))) return update
-  throw new StatusError(
-    'unsupported',
-    `this daemon would roll out a newer build with the restart of ${spec.Name ?? ''}. Upgrade the managers, or accept that build with "skep service update --force ${spec.Name ?? ''}"`,
-  )
+  return { service, spec, keepImage: true }
 }

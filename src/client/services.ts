@@ -1,14 +1,12 @@
-import { errorCodeOf, invalid, StatusError } from '#base/errors.js'
+import { invalid } from '#base/errors.js'
 import type { MergedLogJson } from '#model/engine-api/merged-logs.js'
 import type { OneOffCreateRequest, OneOffCreateResponse } from '#model/engine-api/one-off.js'
 import type { ServiceRun, SwarmService } from '#model/engine-api/extensions.js'
 import type { ServiceCreateResponse, ServiceSpec, ServiceUpdateResponse } from '#model/engine-api/swarm.js'
-import { oneOffFeature, oneOffsSince } from '#model/jobs/one-off.js'
 import type { LogsQuery } from './containers.js'
 import { jsonLines, outputOf, type Output } from './streams.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
-import { checkDaemonKnowsOneOff, checkDaemonKnowsService } from './old-daemon.js'
 
 /** Services. Needs a manager. */
 export class ServicesClient {
@@ -24,13 +22,12 @@ export class ServicesClient {
     return this.client.json('GET', at(ref), { query: { ...options } })
   }
 
-  async create(spec: ServiceSpec, options: { auth?: string } = {}): Promise<ServiceCreateResponse> {
-    await checkDaemonKnowsService(this.client, spec)
+  create(spec: ServiceSpec, options: { auth?: string } = {}): Promise<ServiceCreateResponse> {
     return this.client.json('POST', '/services/create', { body: spec, headers: authHeader(options.auth) })
   }
 
   /** `rollback` restores the previous spec instead of the given one. */
-  async update(
+  update(
     id: string,
     version: number,
     spec: ServiceSpec,
@@ -42,7 +39,6 @@ export class ServicesClient {
     } = {},
   ): Promise<ServiceUpdateResponse> {
     const { auth, ...query } = options
-    if (!query.rollback) await checkDaemonKnowsService(this.client, spec)
     return this.client.json('POST', `${at(id)}/update`, {
       query: { version, ...query },
       body: spec,
@@ -55,19 +51,10 @@ export class ServicesClient {
     return this.client.json('POST', `/skep/v1${at(ref)}/run`)
   }
 
-  /** Not in Docker's API: prepares a task for a command. Throws `unsupported` for an older daemon. */
+  /** Not in Docker's API: prepares a task for a command. */
   async createOneOff(ref: string, body: OneOffCreateRequest): Promise<OneOffCreateResponse> {
     if (ref === '') throw invalid('invalid service name or ID: value is empty')
-    await checkDaemonKnowsOneOff(this.client, body)
-    try {
-      return await this.client.json('POST', `/skep/v1${at(ref)}/one-off`, { body })
-    } catch (thrown) {
-      if (errorCodeOf(thrown) !== 'no-route') throw thrown
-      throw new StatusError(
-        'unsupported',
-        `this daemon cannot run ${oneOffFeature}: upgrade the managers to skep ${oneOffsSince} or later, or use "skep service exec"`,
-      )
-    }
+    return this.client.json('POST', `/skep/v1${at(ref)}/one-off`, { body })
   }
 
   /** Not in Docker's API: keeps the job of `createOneOff` from expiring. `start` starts its prepared task. */
@@ -96,7 +83,7 @@ export class ServicesClient {
     )
   }
 
-  /** Not in Docker's API: the logs of services and tasks, merged by time. Throws `unsupported` for an older daemon. */
+  /** Not in Docker's API: the logs of services and tasks, merged by time. */
   async mergedLogs(
     query: Omit<LogsQuery, 'timestamps' | 'until'> & {
       service: string[]
@@ -109,17 +96,7 @@ export class ServicesClient {
     },
     signal?: AbortSignal,
   ): Promise<AsyncIterable<MergedLogJson>> {
-    try {
-      return jsonLines(
-        await this.client.send('GET', '/skep/v1/logs', { query: { ...query }, ...(signal && { signal }) }),
-      )
-    } catch (thrown) {
-      if (errorCodeOf(thrown) !== 'no-route') throw thrown
-      throw new StatusError(
-        'unsupported',
-        'this daemon cannot merge or search logs: it is skep 0.1.0, or another engine. Upgrade it, or read one service at a time without --grep',
-      )
-    }
+    return jsonLines(await this.client.send('GET', '/skep/v1/logs', { query: { ...query }, ...(signal && { signal }) }))
   }
 }
 

@@ -1,37 +1,27 @@
 import type { Readable } from 'node:stream'
-import { errorCodeOf, invalid, kindOf, StatusError } from '#base/errors.js'
+import { errorCodeOf, invalid, kindOf } from '#base/errors.js'
 import type { GrantChangeJson, RefusalsJson, StackGrantJson } from '#model/access/grant.js'
 import type { RemovedVolumesJson, RevisionDetailsJson, StackJson } from '#model/stacks/stack-history.js'
-import { protectionSince } from '#model/access/protection.js'
 import type { KeptObjectJson, RemovedStackJson } from '#model/stacks/stack.js'
 import type { StackDataJson } from '#model/stacks/project-paths.js'
-import { buildLogsSince, type BuildLogJson } from '#model/stacks/source-build.js'
+import type { BuildLogJson } from '#model/stacks/source-build.js'
 import type { SourceChangeJson, SourceJson } from '#model/stacks/source-requests.js'
-import { sourcesSince } from '#model/stacks/stack-source.js'
-import { defaultsSince } from '#model/stacks/stack-defaults.js'
 import type { StackInputsJson } from '#model/stacks/stack-inputs.js'
-import { holdsSince } from '#model/stacks/stack-hold.js'
-import {
-  maintenanceSince,
-  type MaintenanceRequestJson,
-  type MaintenanceResultJson,
-} from '#model/stacks/stack-maintenance.js'
-import { shippingFeature } from '#model/images/shipped-image.js'
+import type { MaintenanceRequestJson, MaintenanceResultJson } from '#model/stacks/stack-maintenance.js'
 import type { ConflictQuery } from '#model/images/shipped-volume.js'
-import { stackBackupsSince } from '#model/backups/stack-backup.js'
-import { proofsSince, type StackVerdictJson } from '#model/stacks/proof.js'
-import { stopsSince, type StopRequestJson } from '#model/services/stop.js'
+import type { StackVerdictJson } from '#model/stacks/proof.js'
+import type { StopRequestJson } from '#model/services/stop.js'
 import type { Client } from './client.js'
 import type { CallOptions } from './http.js'
 import type { Changes } from './plans.js'
 
-/** Not in Docker's API: stacks with their history. Each call throws `unsupported` if the daemon or the leader keeps none. */
+/** Not in Docker's API: stacks with their history. */
 export class StacksClient {
   constructor(private readonly client: Client) {}
 
   /** Each with only its newest revision. */
   list(): Promise<StackJson[]> {
-    return this.client.json<StackJson[]>('GET', '/skep/v1/stacks').catch(explainMissing('keeps no history of stacks'))
+    return this.client.json<StackJson[]>('GET', '/skep/v1/stacks')
   }
 
   inspect(name: string): Promise<StackJson> {
@@ -49,20 +39,17 @@ export class StacksClient {
 
   /**
    * Has the leader judge whether the stack works now. With `isPatient`, tasks and sites get the time that they have in a
-   * deployment. Needs skep 0.6.0 or later on the leader.
+   * deployment.
    */
   verdict(name: string, { isPatient = false }: { isPatient?: boolean } = {}): Promise<StackVerdictJson> {
-    return this.client
-      .json<StackVerdictJson>('GET', `/skep/v1/stacks/${encodeURIComponent(name)}/verdict`, {
-        query: { wait: isPatient },
-      })
-      .catch(explainMissing('cannot judge a stack', proofsSince))
+    return this.client.json<StackVerdictJson>('GET', `/skep/v1/stacks/${encodeURIComponent(name)}/verdict`, {
+      query: { wait: isPatient },
+    })
   }
 
   /** The request to plan or apply a rollback. Without `to`, it leads to the last earlier revision that has worked. */
   async prepareRollback(name: string, to?: number): Promise<Changes> {
     const number = to === undefined ? 0 : parseRevision(String(to))
-    // An older daemon would ignore the field, and answer that there is nothing to do.
     await this.inspect(name).catch(async (thrown: unknown) => {
       if (kindOf(thrown) !== 'notFound' || !(await this.findRemoved(name))) throw thrown
       if (to !== undefined)
@@ -73,11 +60,13 @@ export class StacksClient {
 
   /** Returns the ids of the shipped paths whose files no manager has. */
   async listMissingFiles(name: string, ids: readonly string[]): Promise<string[]> {
-    const answer = await this.client
-      .json<{ IDs: string[] }>('POST', `/skep/v1/stacks/${encodeURIComponent(name)}/files/missing`, {
+    const answer = await this.client.json<{ IDs: string[] }>(
+      'POST',
+      `/skep/v1/stacks/${encodeURIComponent(name)}/files/missing`,
+      {
         body: { IDs: ids },
-      })
-      .catch(explainMissing("cannot take a project's files", shippingFeature.since))
+      },
+    )
     return answer.IDs
   }
 
@@ -87,16 +76,14 @@ export class StacksClient {
     return this.client.json('POST', `/skep/v1/stacks/${encodeURIComponent(name)}/files`, options)
   }
 
-  /** The volumes and directories that the stack has, or has left behind. Needs skep 0.5.0 or later. */
+  /** The volumes and directories that the stack has, or has left behind. */
   listData(name: string): Promise<StackDataJson> {
-    return this.client
-      .json<StackDataJson>('GET', `/skep/v1/stacks/${encodeURIComponent(name)}/data`)
-      .catch(explainMissing("cannot keep a project's data in volumes", defaultsSince))
+    return this.client.json<StackDataJson>('GET', `/skep/v1/stacks/${encodeURIComponent(name)}/data`)
   }
 
   /**
    * Creates a volume of the stack on a node from a tar archive, all or nothing, in place of the project's `path`. It replaces
-   * only such a copy that no container has used. `uid` is the client's user. Needs skep 0.5.0 or later.
+   * only such a copy that no container has used. `uid` is the client's user.
    */
   async fillVolume(
     name: string,
@@ -107,7 +94,7 @@ export class StacksClient {
     await this.client.json('PUT', path, { query, stream: archive, headers: { 'Content-Type': 'application/x-tar' } })
   }
 
-  /** Answers a `ConflictQuery` on a node. Needs skep 0.6.0 or later. */
+  /** Answers a `ConflictQuery` on a node. */
   async listConflicts(name: string, node: string, { volume, subpath, files }: ConflictQuery): Promise<string[]> {
     const path = `/skep/v1/stacks/${encodeURIComponent(name)}/volumes/${encodeURIComponent(volume)}/conflicts`
     const body = { Subpath: subpath, Files: files }
@@ -116,19 +103,17 @@ export class StacksClient {
 
   /** Removes the volumes of a stack without services, on all nodes. */
   removeVolumes(name: string): Promise<RemovedVolumesJson> {
-    return this.client
-      .json<RemovedVolumesJson>('DELETE', `/skep/v1/stacks/${encodeURIComponent(name)}/volumes`)
-      .catch(explainMissing("cannot remove a stack's volumes"))
+    return this.client.json<RemovedVolumesJson>('DELETE', `/skep/v1/stacks/${encodeURIComponent(name)}/volumes`)
   }
 
-  /** What `stack rm` has to leave, or undefined if the daemon is too old to know. Throws `forbidden` if it may not run. */
+  /** What `stack rm` has to leave, or undefined if the daemon does not say. Throws `forbidden` if it may not run. */
   async checkRemoval(name: string): Promise<KeptObjectJson[] | undefined> {
     try {
       const path = `/skep/v1/stacks/${encodeURIComponent(name)}/removal`
       return (await this.client.json<{ Kept?: KeptObjectJson[] }>('GET', path)).Kept
     } catch (thrown) {
-      // An authorization plugin may know only Docker's routes.
-      if (kindOf(thrown) === 'notFound' || errorCodeOf(thrown) === 'denied-by-plugin') return undefined
+      // Docker's engine and an authorization plugin may know only Docker's routes.
+      if (errorCodeOf(thrown) === 'no-route' || errorCodeOf(thrown) === 'denied-by-plugin') return undefined
       throw thrown
     }
   }
@@ -141,50 +126,45 @@ export class StacksClient {
 
   /** Deletes all that is kept of a removed stack. */
   async purge(name: string): Promise<void> {
-    await this.client
-      .json('DELETE', `/skep/v1/stacks/${encodeURIComponent(name)}/removal`)
-      .catch(explainMissing('cannot purge what nodes keep of a stack', stackBackupsSince))
+    await this.client.json('DELETE', `/skep/v1/stacks/${encodeURIComponent(name)}/removal`)
   }
 
   listProtected(): Promise<string[]> {
-    return this.client.json<string[]>('GET', '/skep/v1/protected-stacks').catch(explainUnprotected)
+    return this.client.json<string[]>('GET', '/skep/v1/protected-stacks')
   }
 
   async setProtected(name: string, isProtected: boolean): Promise<void> {
     const path = `/skep/v1/stacks/${encodeURIComponent(name)}/protection`
-    await this.client.json(isProtected ? 'PUT' : 'DELETE', path).catch(explainUnprotected)
+    await this.client.json(isProtected ? 'PUT' : 'DELETE', path)
   }
 
   /** Without a reason, it ends the hold. */
   async setHold(name: string, reason: string | undefined): Promise<void> {
     const path = `/skep/v1/stacks/${encodeURIComponent(name)}/hold`
-    const request =
-      reason === undefined
-        ? this.client.json('DELETE', path)
-        : this.client.json('PUT', path, { body: { Reason: reason } })
-    await request.catch(explainMissing('cannot hold stacks', holdsSince))
+    if (reason === undefined) await this.client.json('DELETE', path)
+    else await this.client.json('PUT', path, { body: { Reason: reason } })
   }
 
   /** Resolves when the change is stored, before the tasks follow it. */
   async switchServices(name: string, action: 'stop' | 'start', body: StopRequestJson): Promise<void> {
-    await this.client
-      .json('POST', `/skep/v1/stacks/${encodeURIComponent(name)}/${action}`, { body })
-      .catch(explainMissing(`cannot ${action} the services of a stack`, stopsSince))
+    await this.client.json('POST', `/skep/v1/stacks/${encodeURIComponent(name)}/${action}`, { body })
   }
 
   /** Resolves when the nodes serve the change, with those that do not. */
   setMaintenance(name: string, state: 'on' | 'off', body: MaintenanceRequestJson): Promise<MaintenanceResultJson> {
-    return this.client
-      .json<MaintenanceResultJson>('POST', `/skep/v1/stacks/${encodeURIComponent(name)}/maintenance/${state}`, { body })
-      .catch(explainMissing('has no maintenance pages', maintenanceSince))
+    return this.client.json<MaintenanceResultJson>(
+      'POST',
+      `/skep/v1/stacks/${encodeURIComponent(name)}/maintenance/${state}`,
+      { body },
+    )
   }
 
   listGrants(): Promise<StackGrantJson[]> {
-    return this.client.json<StackGrantJson[]>('GET', '/skep/v1/grants').catch(explainMissing('has no grants'))
+    return this.client.json<StackGrantJson[]>('GET', '/skep/v1/grants')
   }
 
   async changeGrants(body: GrantChangeJson): Promise<void> {
-    await this.client.json('POST', '/skep/v1/grants', { body }).catch(explainMissing('has no grants'))
+    await this.client.json('POST', '/skep/v1/grants', { body })
   }
 
   /** Throws `notFound` if the stack follows no repository. */
@@ -211,9 +191,9 @@ export class StacksClient {
 
   /** `offset` is the `Offset` of an earlier answer. */
   readBuildLog(name: string, build: string, offset = 0): Promise<BuildLogJson> {
-    return this.client
-      .json<BuildLogJson>('GET', `/skep/v1/stacks/${encodeURIComponent(name)}/source/log`, { query: { build, offset } })
-      .catch(explainMissing('keeps no build logs', buildLogsSince))
+    return this.client.json<BuildLogJson>('GET', `/skep/v1/stacks/${encodeURIComponent(name)}/source/log`, {
+      query: { build, offset },
+    })
   }
 
   listRefusals(kind: 'service' | 'task', id: string): Promise<RefusalsJson> {
@@ -221,37 +201,14 @@ export class StacksClient {
   }
 
   private callSource(method: string, name: string, part: string, options?: CallOptions): Promise<SourceJson> {
-    return this.client
-      .json<SourceJson>(method, `/skep/v1/stacks/${encodeURIComponent(name)}/${part}`, options)
-      .catch(explainMissing('cannot follow repositories', sourcesSince))
+    return this.client.json<SourceJson>(method, `/skep/v1/stacks/${encodeURIComponent(name)}/${part}`, options)
   }
 
   private async get<T>(name: string, rest: string): Promise<T> {
     if (name === '') throw invalid('invalid stack name: value is empty')
-    try {
-      return await this.client.json('GET', `/skep/v1/stacks/${encodeURIComponent(name)}${rest}`)
-    } catch (thrown) {
-      if (errorCodeOf(thrown) !== 'no-route') throw thrown
-      throw new StatusError(
-        'unsupported',
-        'this daemon keeps no history of stacks: upgrade the managers to skep 0.3.0 or later. Until then, go back by deploying the earlier Compose file',
-        { cause: thrown },
-      )
-    }
+    return this.client.json('GET', `/skep/v1/stacks/${encodeURIComponent(name)}${rest}`)
   }
 }
-
-/** `lack` continues the sentence "this daemon". */
-export function explainMissing(lack: string, since = '0.3.0'): (cause: unknown) => never {
-  return (cause) => {
-    if (errorCodeOf(cause) !== 'no-route') throw cause
-    throw new StatusError('unsupported', `this daemon ${lack}: upgrade the managers to skep ${since} or later`, {
-      cause,
-    })
-  }
-}
-
-const explainUnprotected = explainMissing('cannot protect stacks', protectionSince)
 
 /** Throws `invalid` unless the text is the number of a revision. */
 export function parseRevision(text: string): number {

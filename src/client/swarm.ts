@@ -1,5 +1,4 @@
 import type { ReadmitRequest, ReadmitResult } from '#model/hosts/readmission.js'
-import { errorCodeOf, StatusError } from '#base/errors.js'
 import type { NodeMembersJson } from '#model/hosts/node-members.js'
 import type { LeftDataJson } from '#model/data/node-data-json.js'
 import type { Swarm, SwarmInitRequest, SwarmJoinRequest, SwarmSpec, Node, NodeSpec } from '#model/engine-api/swarm.js'
@@ -10,7 +9,6 @@ import type { WeekJson, WeekQuery } from '#model/monitoring/usage-week.js'
 import type { PathState } from '#model/data/path-gap.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
-import { checkDaemonKnowsSwarm } from './old-daemon.js'
 import type { LogsQuery } from './containers.js'
 import { jsonLines, outputOf, type Output } from './streams.js'
 
@@ -22,45 +20,26 @@ export class SwarmClient {
     return this.client.json('GET', '/swarm')
   }
 
-  /** Not in Docker's API: what services, tasks or nodes use. Throws `unsupported` if the daemon is older than 0.2.0. */
-  async usage({ scope, services, nodes, history }: UsageQuery, signal?: AbortSignal): Promise<UsageJson> {
+  /** Not in Docker's API: what services, tasks or nodes use. */
+  usage({ scope, services, nodes, history }: UsageQuery, signal?: AbortSignal): Promise<UsageJson> {
     const query = { service: services, node: nodes, history }
-    try {
-      return await this.client.json<UsageJson>('GET', `/skep/v1/stats/${scope}`, { query, signal })
-    } catch (thrown) {
-      if (errorCodeOf(thrown) !== 'no-route') throw thrown
-      throw new StatusError('unsupported', 'this daemon has no figures of the swarm: ask a manager with skep 0.2.0')
-    }
+    return this.client.json<UsageJson>('GET', `/skep/v1/stats/${scope}`, { query, signal })
   }
 
-  /** Not in Docker's API: what services or nodes have used in the last week. Throws `unsupported` before 0.5.0. */
-  async usageWeek({ scope, names, sinceMs, untilMs, history }: WeekQuery, signal?: AbortSignal): Promise<WeekJson> {
+  /** Not in Docker's API: what services or nodes have used in the last week. */
+  usageWeek({ scope, names, sinceMs, untilMs, history }: WeekQuery, signal?: AbortSignal): Promise<WeekJson> {
     const toSeconds = (ms: number | undefined): string | undefined => (ms === undefined ? ms : (ms / 1_000).toFixed(3))
     const query = { name: names, since: toSeconds(sinceMs), until: toSeconds(untilMs), history }
-    try {
-      return await this.client.json<WeekJson>('GET', `/skep/v1/stats/${scope}/week`, { query, signal })
-    } catch (thrown) {
-      if (errorCodeOf(thrown) !== 'no-route') throw thrown
-      throw new StatusError('unsupported', 'this daemon keeps only the last hour: ask a manager with skep 0.5.0')
-    }
+    return this.client.json<WeekJson>('GET', `/skep/v1/stats/${scope}/week`, { query, signal })
   }
 
-  /** Not in Docker's API: all nodes, services and tasks, and then their changes. Throws `unsupported` as `usage` does. */
+  /** Not in Docker's API: all nodes, services and tasks, and then their changes. */
   async watch(signal: AbortSignal): Promise<AsyncIterable<SwarmChanges>> {
-    try {
-      return jsonLines(await this.client.send('GET', '/skep/v1/watch', { signal }))
-    } catch (thrown) {
-      if (errorCodeOf(thrown) !== 'no-route') throw thrown
-      throw new StatusError(
-        'unsupported',
-        'this daemon cannot report changes of the swarm: ask a manager with skep 0.2.0',
-      )
-    }
+    return jsonLines(await this.client.send('GET', '/skep/v1/watch', { signal }))
   }
 
   /** Returns the node's id. */
-  async init(options: SwarmInitRequest): Promise<string> {
-    await checkDaemonKnowsSwarm(this.client, options.Spec ?? {})
+  init(options: SwarmInitRequest): Promise<string> {
     return this.client.json('POST', '/swarm/init', { body: options })
   }
 
@@ -72,12 +51,11 @@ export class SwarmClient {
     return this.client.json('POST', '/swarm/leave', { query: { force } })
   }
 
-  async update(
+  update(
     version: number,
     spec: SwarmSpec,
     rotate: { rotateWorkerToken?: boolean; rotateManagerToken?: boolean; rotateManagerUnlockKey?: boolean } = {},
   ): Promise<void> {
-    await checkDaemonKnowsSwarm(this.client, spec)
     return this.client.json('POST', '/swarm/update', { query: { version, ...rotate }, body: spec })
   }
 
@@ -134,7 +112,7 @@ export class NodesClient {
     return this.client.json('GET', `/skep/v1${at(ref)}/data`)
   }
 
-  /** What the node has at this absolute path. Needs skep 0.6.0 or later. */
+  /** What the node has at this absolute path. */
   async examinePath(ref: string, path: string): Promise<PathState> {
     return (await this.client.json<{ State: PathState }>('GET', `/skep/v1${at(ref)}/path`, { query: { path } })).State
   }

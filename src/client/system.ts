@@ -1,13 +1,12 @@
-import { errorCodeOf, StatusError } from '#base/errors.js'
 import type { KeptDataUsage } from '#model/backups/kept-set.js'
 import type { AuditLine, AuditQuery } from '#model/access/audit-json.js'
 import type { DoctorReport } from '#model/monitoring/doctor-report.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { AuthConfig, BuildCache, ImageSummary } from '#model/engine-api/image.js'
 import type { EventMessage, SystemInfo, SystemVersion } from '#model/engine-api/system.js'
-import { openPortsSince, type OpenPortsReport } from '#model/monitoring/open-ports.js'
+import type { OpenPortsReport } from '#model/monitoring/open-ports.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
-import { sitesSince, type Site } from '#model/monitoring/site.js'
+import type { Site } from '#model/monitoring/site.js'
 import type { StatusReport } from '#model/monitoring/status-report.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { Duplex } from 'node:stream'
@@ -29,7 +28,7 @@ export interface DiskUsage {
 export class SystemClient {
   constructor(private readonly client: Client) {}
 
-  /** Not in Docker's API: what Docker has on the daemon's host. A daemon before 0.4.0 throws `notFound`. */
+  /** Not in Docker's API: what Docker has on the daemon's host. */
   readDocker(socket?: string): Promise<DockerContents> {
     return this.client.json('GET', '/skep/v1/docker', { query: { socket } })
   }
@@ -65,25 +64,17 @@ export class SystemClient {
 
   /** Not in Docker's API: the ports that are open on the host and, on a manager, on all others. */
   openPorts(signal?: AbortSignal): Promise<OpenPortsReport> {
-    const answer = this.client.json<OpenPortsReport>('GET', '/skep/v1/open-ports', signal && { signal })
-    return explainMissingRoute(answer, 'list open ports', openPortsSince)
+    return this.client.json<OpenPortsReport>('GET', '/skep/v1/open-ports', signal && { signal })
   }
 
   /** Not in Docker's API: sends a request or connection to each route and published port, of one stack or of all. */
   sites(query: { stack?: string } = {}, signal?: AbortSignal): Promise<Site[]> {
-    const answer = this.client.json<Site[]>('GET', '/skep/v1/sites', { query, ...(signal && { signal }) })
-    return explainMissingRoute(answer, 'check sites', sitesSince)
+    return this.client.json<Site[]>('GET', '/skep/v1/sites', { query, ...(signal && { signal }) })
   }
 
   /** Not in Docker's API: the sites, versions, data and problems of one stack or of all. `doctor: false` examines no host. */
   status(query: { stack?: string | undefined; doctor?: boolean } = {}, signal?: AbortSignal): Promise<StatusReport> {
-    const answer = this.client.json<StatusReport>('GET', '/skep/v1/status', { query, ...(signal && { signal }) })
-    return explainMissingRoute(
-      answer,
-      'report its status',
-      sitesSince,
-      '. Until then, use "skep doctor" and "skep stack ls"',
-    )
+    return this.client.json<StatusReport>('GET', '/skep/v1/status', { query, ...(signal && { signal }) })
   }
 
   /** Not in Docker's API: the problems that the leader keeps, and the restarts of services. Needs a manager. */
@@ -120,20 +111,5 @@ export class SystemClient {
 
   login(credentials: AuthConfig): Promise<{ Status?: string; IdentityToken?: string }> {
     return this.client.json('POST', '/auth', { body: credentials })
-  }
-}
-
-/** Throws `unsupported` if the daemon is older than the route. */
-export async function explainMissingRoute<T>(
-  answer: Promise<T>,
-  ability: string,
-  since: string,
-  hint = '',
-): Promise<T> {
-  try {
-    return await answer
-  } catch (thrown) {
-    if (errorCodeOf(thrown) !== 'no-route') throw thrown
-    throw new StatusError('unsupported', `this daemon cannot ${ability}: upgrade it to ${since} or later${hint}`)
   }
 }

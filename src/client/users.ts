@@ -1,6 +1,5 @@
 import type { Duplex } from 'node:stream'
-import { errorCodeOf, invalid, StatusError, unavailable } from '#base/errors.js'
-import { usersSince } from '#model/access/user.js'
+import { errorCodeOf, invalid, unavailable } from '#base/errors.js'
 import {
   connectionUserPath,
   renewKeyPath,
@@ -43,24 +42,16 @@ export class UsersClient {
   }
 
   /** Renews the key with which this client connects. */
-  async renewKey(): Promise<KeyJson> {
-    try {
-      return await this.client.json('POST', renewKeyPath, { body: {} })
-    } catch (thrown) {
-      if (!isUnknownRoute(thrown)) throw thrown
-      throw new StatusError(
-        'unsupported',
-        'this manager cannot renew keys: upgrade it, or ask an admin for an invitation',
-      )
-    }
+  renewKey(): Promise<KeyJson> {
+    return this.client.json('POST', renewKeyPath, { body: {} })
   }
 
-  /** Every client of a daemon that is too old for users is an admin. */
+  /** Docker's engine has no users, so each of its clients is an admin. */
   async whoami(): Promise<WhoamiJson> {
     try {
       return await this.client.json('GET', whoamiPath)
     } catch (thrown) {
-      if (!isUnknownRoute(thrown)) throw thrown
+      if (errorCodeOf(thrown) !== 'no-route') throw thrown
       return { Name: '', Role: 'admin', Stacks: [], Managers: [] }
     }
   }
@@ -74,25 +65,14 @@ export class UsersClient {
     const status = /^HTTP\/1\.1 (.*)/.exec(await readHead(connection))?.[1] ?? 'no answer'
     if (status.startsWith('204 ')) return connection
     connection.destroy()
-    if (status.startsWith('404 ')) throw tooOld()
     throw unavailable(
       `cannot connect as user ${JSON.stringify(name)} (${status}): it needs a name, and a manager's socket`,
     )
   }
 
-  private async call<T>(method: string, path: string, body?: object): Promise<T> {
-    try {
-      return await this.client.json(method, path, body && { body })
-    } catch (thrown) {
-      throw isUnknownRoute(thrown) ? tooOld() : thrown
-    }
+  private call<T>(method: string, path: string, body?: object): Promise<T> {
+    return this.client.json(method, path, body && { body })
   }
-}
-
-const isUnknownRoute = (thrown: unknown): boolean => errorCodeOf(thrown) === 'no-route'
-
-function tooOld(): StatusError {
-  return new StatusError('unsupported', `this daemon has no users: upgrade the managers to skep ${usersSince} or later`)
 }
 
 function userPath(name: string): string {

@@ -1,4 +1,4 @@
-import { errorCodeOf, internal, StatusError, unavailable } from '#base/errors.js'
+import { internal, unavailable } from '#base/errors.js'
 import {
   backupPath,
   credentialsHeader,
@@ -18,7 +18,7 @@ export interface BackupOptions extends BackupQuery {
 
 type OnProgress = (message: BackupMessage<unknown>) => void
 
-/** Not in Docker's API: backups of local volumes. Needs skep 0.2.0 or later. */
+/** Not in Docker's API: backups of local volumes. */
 export class VolumeBackupsClient {
   constructor(private readonly client: Client) {}
 
@@ -32,17 +32,8 @@ export class VolumeBackupsClient {
     return direct.json('GET', backupPath(volume, 'backups'), callOptions(options, node))
   }
 
-  async restore(volume: string, options: BackupOptions, onProgress?: OnProgress): Promise<RestoreResult> {
-    if (options.as === undefined) return this.follow(volume, 'restore', options, onProgress)
-    try {
-      return await this.follow(volume, 'restore-as', options, onProgress)
-    } catch (thrown) {
-      if (errorCodeOf(thrown) !== 'no-route') throw thrown
-      throw new StatusError(
-        'unsupported',
-        'this daemon cannot restore under another name: upgrade it to skep 0.3.0 or later',
-      )
-    }
+  restore(volume: string, options: BackupOptions, onProgress?: OnProgress): Promise<RestoreResult> {
+    return this.follow(volume, options.as === undefined ? 'restore' : 'restore-as', options, onProgress)
   }
 
   private async follow<T>(

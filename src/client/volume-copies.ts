@@ -2,7 +2,7 @@ import type { DataProtection } from '#model/data/protection.js'
 import type { CopyRestoreResult, EmptyRestoreResult, VolumeCopies } from '#model/data/volume-copy.js'
 import type { Client } from './client.js'
 
-/** Not in Docker's API: all places that have data of a volume. Needs skep 0.3.0 or later. */
+/** Not in Docker's API: all places that have data of a volume. */
 export class VolumeCopiesClient {
   constructor(private readonly client: Client) {}
 
@@ -26,7 +26,7 @@ export class VolumeCopiesClient {
     return direct.json('POST', `/skep/v1/volumes/${encodeURIComponent(volume)}/restore-copy`, { query })
   }
 
-  /** Gives the volume's tasks an empty one, and keeps the data aside. Needs skep 0.4.0 or later. */
+  /** Gives the volume's tasks an empty one, and keeps the data aside. */
   restoreEmpty(
     volume: string,
     options: { node?: string | undefined; alone?: boolean | undefined },

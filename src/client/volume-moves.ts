@@ -6,7 +6,7 @@ import type {
 } from '#model/data/volume-move-json.js'
 import type { Client } from './client.js'
 
-/** Not in Docker's API: moves of local volumes between nodes. Needs a manager of 0.2.0 or later. */
+/** Not in Docker's API: moves of local volumes between nodes. Needs a manager. */
 export class VolumeMovesClient {
   constructor(private readonly client: Client) {}
 
@@ -15,7 +15,7 @@ export class VolumeMovesClient {
     return this.client.json('POST', `/skep/v1/volumes/${encodeURIComponent(volume)}/move`, { query: { node, from } })
   }
 
-  /** Makes a new volume from a directory of the node. The daemon must have 0.5.0 or later. */
+  /** Makes a new volume from a directory of the node. */
   startFromDirectory(node: string, directory: string, volume: string): Promise<VolumeMoveJson> {
     const query = { node, from: node, directory }
     return this.client.json('POST', `/skep/v1/volumes/${encodeURIComponent(volume)}/move`, { query })

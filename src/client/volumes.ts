@@ -28,7 +28,7 @@ export class VolumesClient {
     return this.client.json('GET', '/volumes', { query: { filters: filterText(filters) } })
   }
 
-  /** Not in Docker's API: backups and standby copies, on a manager of the whole swarm. Needs skep 0.2.0 or later. */
+  /** Not in Docker's API: backups and standby copies, on a manager of the whole swarm. */
   listStatuses(): Promise<VolumeStatusJson[]> {
     return this.client.json('GET', '/skep/v1/volume-statuses')
   }
@@ -58,12 +58,12 @@ export class VolumesClient {
     return [answer.headers['skep-note'] ?? []].flat().map(decodeURIComponent)
   }
 
-  /** A tar archive of the volume's content. The stream fails if it breaks off. Needs skep 0.2.0 or later. */
+  /** A tar archive of the volume's content. The stream fails if it breaks off. */
   export(name: string): Promise<Readable> {
     return this.client.send('GET', `/skep/v1/volumes/${encodeURIComponent(name)}/export`)
   }
 
-  /** Merges a tar archive, compressed or not, into the volume, or changes nothing. Returns warnings. Needs skep 0.2.0 or later. */
+  /** Merges a tar archive, compressed or not, into the volume, or changes nothing. Returns warnings. */
   async import(name: string, archive: Readable): Promise<string[]> {
     const answer = await this.client.send('POST', `/skep/v1/volumes/${encodeURIComponent(name)}/import`, {
       stream: archive,
@@ -73,7 +73,7 @@ export class VolumesClient {
     return [answer.headers['skep-warning'] ?? []].flat().map(decodeURIComponent)
   }
 
-  /** Accepts that the volume has vanished, or has lost most of its content. Needs skep 0.3.0 or later. */
+  /** Accepts that the volume has vanished, or has lost most of its content. */
   confirmLoss(name: string, { dryRun = false } = {}): Promise<ConfirmedLoss> {
     return this.client.json('POST', `/skep/v1/volumes/${encodeURIComponent(name)}/confirm`, { query: { dryRun } })
   }

@@ -216,7 +216,7 @@ export interface Stacks {
   plan(spec: StackSpec, options?: StackOptions): Promise<StackPlan>
   /**
    * Makes all changes or none, and does not wait for the tasks. With `ifPlan`, rejects with `conflict` unless that is still
-   * the `Id` of the plan. Rejects with `unsupported` if the daemon is too old for it.
+   * the `Id` of the plan.
    * `commit` is noted in the history: up to 100 characters, without spaces.
    */
   deploy(spec: StackSpec, options?: StackOptions & { ifPlan?: string; commit?: string }): Promise<StackChanges>
@@ -244,7 +244,7 @@ export interface Nodes {
   remove(ref: string, force?: boolean): Promise<void>
 }
 
-/** Where the swarm sends its problems. Needs a manager, and rejects with `unsupported` if it is too old. */
+/** Where the swarm sends its problems. Needs a manager. */
 export interface Alerts {
   /** The channels without their URLs, and the silences. */
   list(): Promise<AlertsJson>

@@ -31,8 +31,6 @@ import { findRunningBuild, findShadowedBuild, isBuiltByStackOf, wasDeployed, wit
 interface Write {
   spec: ServiceSpec
   image: string
-  /** The name under which managers have the image: `image`, or that of its planned build. */
-  source: string
   stored: Service | undefined
   current: PinnedImage | undefined
   wasLookedUp: boolean
@@ -140,8 +138,7 @@ export class ImagePinner implements ServiceImagesBackend {
     const isForImage = skipsLookUp && stored !== undefined && isSameButForBuild(stored.spec, spec)
     const asksForLatest = wasLookedUp || given?.builds.length === 0 || isForImage
     const wantsLatest = !keepsImage && (asksForLatest || isForced)
-    const source = intent.plannedName ?? image
-    const write = { spec, image, source, stored, current, wasLookedUp, wantsLatest, asksForLatest, skipsLookUp }
+    const write = { spec, image, stored, current, wasLookedUp, wantsLatest, asksForLatest, skipsLookUp }
     // Some clients roll back by sending the previous spec.
     const isRestored = isRollback || (previous && deepEqual(given, previous) && !deepEqual(given, current))
     const choice = isRestored ? await this.keepPin(write, previous) : await this.choosePin(write)
@@ -155,7 +152,7 @@ export class ImagePinner implements ServiceImagesBackend {
   }
 
   private async choosePin(write: Write): Promise<Choice> {
-    const { spec, image, source, stored, current, wantsLatest } = write
+    const { spec, image, stored, current, wantsLatest } = write
     // Only a restore pins a name with a digest, whose registry may be gone.
     if (image.includes('@')) return { pinned: current, warnings: this.warnOfHiddenBuild(write) }
     if (spec.task.container?.pullPolicy === 'always') {
@@ -165,7 +162,7 @@ export class ImagePinner implements ServiceImagesBackend {
     const wantedId = spec.task.container?.fixedImage?.wantedId
     if (wantedId !== undefined) return this.pinById(write, wantedId)
     const { view } = this.deps.manager()
-    const here = this.deps.findHere(source)
+    const here = this.deps.findHere(image)
     if (hasImageName(stored?.spec, image) && !wantsLatest) {
       const choice = await this.keepPin(write, current)
       const isNews = current && here && isNewsTo(write, here, current) && !wasDeployed(view, spec, here)
@@ -176,7 +173,7 @@ export class ImagePinner implements ServiceImagesBackend {
       return choice
     }
     if (here?.isInRegistry && !current && !wantsLatest) return { warnings: [] }
-    const { found, silent } = await this.search(source)
+    const { found, silent } = await this.search(image)
     const [newest] = found
     const own = newest && findShadowedBuild(view, spec, newest)
     if (own && !isSameBuild(current ?? own, newest)) return this.passOverOtherStack(write, current ?? own, newest)
@@ -249,10 +246,10 @@ export class ImagePinner implements ServiceImagesBackend {
     return { pinned: staysUnpinned ? undefined : this.pinTo(write, build).pinned, warnings: [warning] }
   }
 
-  private pinTo({ spec, image, source, wasLookedUp }: Write, found: FoundImage): Choice {
+  private pinTo({ spec, image, wasLookedUp }: Write, found: FoundImage): Choice {
     const { builds, taggedAtMs, node } = found
     const pinned = { builds, taggedAtMs, ...(isBuiltByStackOf(spec, found) && { isOwnBuild: true }) }
-    const here = this.deps.findHere(source)
+    const here = this.deps.findHere(image)
     const isWorthSaying = wasLookedUp || !here || !isSameBuild(here, pinned)
     const notice = `image ${image} is pinned to build ${shortIdOf(pinned)} of ${nodeName(node)}: nodes get it from each other, and all run the same`
     return { pinned, warnings: [], notices: isWorthSaying ? [notice] : [] }

@@ -20,10 +20,9 @@ import { imageBytes, imageHistory, inspectImage, listImages, manifestsOf, type I
 import { download } from './import-url.js'
 import type { Progress } from './progress.js'
 import { isServiceTag, markForServices, newServiceMark, removeTemporaryName } from './service-images.js'
-import { familiarName, parseReference, referenceOf } from '#model/images/image-reference.js'
+import { familiarName, referenceOf } from '#model/images/image-reference.js'
 import { Proxies } from '#registry/proxies.js'
-import { isSameImageName } from '#model/images/pinned-image.js'
-import { builderOfName, plannedNameOf } from '#model/images/planned-build.js'
+import { builderOfName } from '#model/images/planned-build.js'
 import { withoutPadding } from './archive-padding.js'
 
 /** A container's changes, from which an image is created. */
@@ -102,13 +101,11 @@ export class Images {
   async tag(ref: string, repo: string, tag: string): Promise<void> {
     const { id } = this.store.find(ref)
     const name = referenceOf(repo, tag)
-    const isApproval = isSameImageName(ref, plannedNameOf(familiarName(name)))
     const builder = builderOfName(ref)
     // A deployment's build that gets its name is like one that was built under it.
-    if (isApproval || (builder !== undefined && isServiceTag(this.store, ref)))
+    if (builder !== undefined && isServiceTag(this.store, ref))
       markForServices(this.store, [id], newServiceMark(this.store, [name], true))
     await this.store.setName(name, this.store.target(ref), this.store.clock.nowMs(), builder)
-    if (isApproval) await this.store.removeName(parseReference(ref))
     this.store.emit('tag', id, { name: familiarName(name) })
   }
 

@@ -1,4 +1,3 @@
-import { invalid } from '#base/errors.js'
 import { encodeAppliedChanges, encodeChangePlan, refusedChanges } from '#model/stacks/change-plan.js'
 import { checkServiceCount } from '#model/stacks/stack.js'
 import type { Handler, Route } from '../route.js'
@@ -12,8 +11,7 @@ export function changeRoutes(deps: RequestDeps): Route[] {
   const plan: Handler = async (exchange) => {
     const control = deps.swarm.control()
     const sent = await exchange.readJson(sentChanges)
-    // Older clients name no stack, and deploy any number of services one by one.
-    if (sent.stack !== undefined) checkServiceCount(sent.services.length)
+    checkServiceCount(sent.services.length)
     const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange, { isPlan: true })
     const made = await control.plan(request, exchange.actor)
     const changes = made.changes.map(withWarnings)
@@ -27,10 +25,6 @@ export function changeRoutes(deps: RequestDeps): Route[] {
     const control = deps.swarm.control()
     const sent = await exchange.readJson(sentChanges)
     checkServiceCount(sent.services.length)
-    if (sent.plannedImages.length > 0)
-      throw invalid(
-        'PlannedImages is only for plans: tag each planned build with the name of its image, and leave it out',
-      )
     const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange)
     if (errors.length > 0) throw refusedChanges(errors)
     const result = await control.apply(request, planId, exchange.actor)

@@ -22,8 +22,6 @@ import { parseLifetime } from '#model/stacks/stack-lifetime.js'
 import { originLengthMax, type StackOrigin, type StackOriginJson } from '#model/stacks/stack-origin.js'
 import { withNotedFacts } from '#model/services/service-defaults.js'
 import { coversStack } from '#model/access/user.js'
-import { isSameImageName } from '#model/images/pinned-image.js'
-import { plannedNameOf } from '#model/images/planned-build.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
 import type { NetworkCreateBody } from '../networks/backend.js'
@@ -45,7 +43,6 @@ const completedAtOnce = 16
 type SentChanges = Omit<ChangeRequest, 'networks'> & {
   networks: NetworkCreateBody[]
   restartedServices: string[]
-  plannedImages: string[]
 }
 
 const firstTaskJson = complete<{
@@ -95,7 +92,6 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     'RemovedServices',
     'RolledBackServices',
     'RestartedServices',
-    'PlannedImages',
     'RegistryAuth',
     'Stack',
     'Prune',
@@ -145,7 +141,6 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     removedServices: list('RemovedServices', text),
     rolledBackServices: list('RolledBackServices', text),
     restartedServices: list('RestartedServices', text),
-    plannedImages: list('PlannedImages', text),
     ...(stack !== undefined && { stack }),
     prune: read('Prune', flag, false),
     external: list('External', text),
@@ -182,12 +177,11 @@ interface CompletedRequest {
 /** Does for each object what this daemon does before it sends a single one to the managers. */
 export async function completeRequest(
   deps: RequestDeps,
-  { restartedServices, plannedImages, ...sent }: SentChanges,
+  { restartedServices, ...sent }: SentChanges,
   { signal, rights, headers }: Pick<Exchange, 'signal' | 'rights' | 'headers'>,
   { isPlan = false } = {},
 ): Promise<CompletedRequest> {
   const { stack, rollbackTo } = sent
-  checkServiceCount(plannedImages.length)
   const lostImages =
     stack !== undefined && rollbackTo !== undefined && coversStack(rights, stack)
       ? await findLostImages(deps, stack, rollbackTo)
@@ -213,13 +207,11 @@ export async function completeRequest(
   const turns = new Semaphore(completedAtOnce)
   const completed = await Promise.all(
     wanted.map(({ spec }) => {
-      const planned = plannedImages.find((name) => isSameImageName(name, spec.task.container?.image ?? ''))
       const intent = {
         wasLookedUp: false,
         isPlan,
         isRollback: sent.rolledBackServices?.includes(spec.name) ?? false,
         keepsImage: restartedServices.includes(spec.name),
-        plannedName: planned && plannedNameOf(planned),
         ...(stack !== undefined && { hasDefaults }),
       }
       return turns.run(() => completeSpec(deps, spec, stored.get(spec.name), intent), signal)

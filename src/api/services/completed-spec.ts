@@ -32,7 +32,7 @@ export async function completeSpec(
     fixedImage?.wantedId !== undefined ||
     (fixedImage?.builds.length === 0 &&
       isPinnedForm(stored?.spec.task.container?.image ?? '', image) &&
-      (await deps.serviceImages.hasOwn(intent.plannedName ?? image)))
+      (await deps.serviceImages.hasOwn(image)))
   const kept = wantsOwn ? { spec: given, warnings: [] } : await withKeptDigest(deps, given, stored?.spec)
   const { spec, warnings, notices } = await deps.serviceImages.pin(kept.spec, stored, intent)
   // A client without notices has heard nothing when it created the service. At its first update, there may be data.

@@ -12,8 +12,6 @@ export interface ImageIntent {
   keepsImage?: boolean
   /** Nothing is changed, and shipped files have yet to be sent. */
   isPlan?: boolean
-  /** In a plan: the name of a build that is not approved yet, which stands for the image. */
-  plannedName?: string | undefined
   /** Whether the service's stack has or gets the defaults of `skep deploy`, if the request shows that. */
   hasDefaults?: boolean
 }

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { outsideStacksError, requireRole } from '#model/access/refusals.js'
-import { stackFileHeader, stackLabel } from '#model/stacks/stack.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import type { AccessBackend } from '../access/backend.js'
 import type { Exchange } from '../exchange.js'
 import type { Filters } from '../filters.js'
@@ -41,10 +41,10 @@ export function noteStackServices(exchange: Exchange, filters: Filters): void {
   seenOn(exchange).servicesOf = stackIn(filters)
 }
 
-/** Whether the request for an object with these labels is a step of a stack's deployment. */
+/** Whether the request for an object with these labels is a step of `docker stack deploy`. */
 export function isFromStackFile(exchange: Exchange, labels: Readonly<Record<string, string>>): boolean {
   const stack = labels[stackLabel]
-  return stack !== undefined && (stackFileHeader in exchange.headers || seenOn(exchange).networksOf === stack)
+  return stack !== undefined && seenOn(exchange).networksOf === stack
 }
 
 /**

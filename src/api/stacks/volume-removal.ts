@@ -4,7 +4,6 @@ import { Semaphore } from '#base/semaphore.js'
 import { nodeName, type Node } from '#model/node.js'
 import { ask, canAnswer, type Question } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { oldestRelease } from '#model/release.js'
 import type { RemovedVolumesJson } from '#model/stacks/stack-history.js'
 import { checkStackName, stackLabel, type VolumeRemoval } from '#model/stacks/stack.js'
 import { describeFates } from '#model/data/removed-volume.js'
@@ -125,7 +124,7 @@ async function askNodes<Body, Answer>(
   const askOne = async (node: Node): Promise<void> => {
     const host = nodeName(node)
     try {
-      if (!canAnswer(node, question)) throw invalid(`it is down, or older than skep ${question.since ?? oldestRelease}`)
+      if (!canAnswer(node, question)) throw invalid('it is down')
       answers.push({ host, answer: await ask({ askNode, clock }, node.id, question, body, signal) })
     } catch (thrown) {
       failures.push({ host, thrown })

@@ -1,7 +1,7 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { onAbort } from '#base/abort.js'
-import { ErrorKind, messageOf, StatusError, unavailable, withMessage } from '#base/errors.js'
+import { parseErrorCode, ErrorKind, messageOf, StatusError, unavailable, withMessage } from '#base/errors.js'
 import {
   backupPath,
   credentialsHeader,
@@ -11,7 +11,6 @@ import {
   type BackupVerb,
 } from '#model/data/volume-backup.js'
 import { errorCodeHeader } from '#model/engine-api/extensions.js'
-import { receivedErrorCode } from '#model/monitoring/stored-text.js'
 import type { BackupsBackend } from './backups-backend.js'
 import { httpStatusOf } from '../error-status.js'
 
@@ -97,5 +96,5 @@ async function readResult<T>(response: IncomingMessage, call: BackupCall): Promi
 function errorOf(sent: { code?: number; message?: string; errorCode?: unknown }): Error {
   const { code: status, message = 'unknown error', errorCode } = sent
   const kind = Object.values(ErrorKind).find((one) => httpStatusOf(new StatusError(one, '')) === status)
-  return new StatusError(kind ?? 'internal', message, { errorCode: receivedErrorCode(errorCode, message) })
+  return new StatusError(kind ?? 'internal', message, { errorCode: parseErrorCode(errorCode) })
 }

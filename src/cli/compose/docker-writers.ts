@@ -26,7 +26,7 @@ export async function refuseDockerWriters({ api }: Context, project: Project): P
       .filter((mount) => mayHoldState(mount) && !isFile(mount.place)),
   }))
   if (writers.every(({ mounts }) => mounts.length === 0)) return
-  // Docker itself, and older daemons, do not know the question.
+  // Docker itself does not know the question.
   const contents = await api.system.readDocker().catch(() => undefined)
   for (const other of contents ? listDockerWriters(contents) : [])
     for (const writer of writers)

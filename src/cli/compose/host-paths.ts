@@ -8,7 +8,7 @@ export function examineOnHost(api: Context['api'], nodeId: string, path: string)
   return api.nodes.examinePath(nodeId, path.startsWith('/') ? path : `/${path}`).catch(unlessRefused)
 }
 
-/** An older daemon, Docker's engine, an authorization plugin, or a manager that has lost its swarm. */
+/** Docker's engine, an authorization plugin, or a manager that has lost its swarm. */
 export function unlessRefused(thrown: unknown): undefined {
   if (['notFound', 'unsupported', 'forbidden', 'unavailable', 'deadline'].includes(kindOf(thrown))) return undefined
   throw thrown

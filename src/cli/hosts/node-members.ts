@@ -2,7 +2,7 @@ import { kindOf } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import type { NodeMembersJson } from '#model/hosts/node-members.js'
 
-/** An older daemon knows no clusters, and has nothing to say. */
+/** Docker's engine knows no clusters, and has nothing to say. */
 export async function readNodeMembers(api: EngineApi, ref: string): Promise<NodeMembersJson> {
   try {
     return await api.nodes.members(ref)

@@ -1,6 +1,6 @@
 /** Decides which anonymous volumes of skep's tasks return to Docker. */
 import type { AnonymousVolume, Entry } from '#model/hosts/migration-entry.js'
-import { describeFilled, findAnonymous, findOlderNode, nameAnonymous, type FoundVolume } from './anonymous-volumes.js'
+import { describeFilled, findAnonymous, nameAnonymous, type FoundVolume } from './anonymous-volumes.js'
 import type { Swarms } from './hosts.js'
 import { findUnmetInDocker } from './service-checks.js'
 import { placesOf, type Place, type Service } from './services.js'
@@ -30,7 +30,7 @@ export async function planAnonymousReturn(
     const found = own ? findAnonymous('skep', skep, own, places) : []
     found.push(...copies.filter((copy) => !found.some((one) => isSameMount(one, copy))))
     if (found.length === 0) continue
-    const obstacle = findDockersObstacle(swarms, dockers, places) ?? (await findOlderNode(swarms.members, found))
+    const obstacle = findDockersObstacle(swarms, dockers, places)
     if (dockers && obstacle === undefined && !options.skipsAnonymousVolumes)
       returning.push(...nameAnonymous(dockers, found, places, stored.Places))
     else

@@ -1,5 +1,4 @@
 /** Decides which anonymous volumes of tasks move, and under which names. Empty ones do too: Redis writes its file as it stops. */
-import { kindOf } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import { serviceNameLabel, type Side } from '#model/hosts/migration.js'
@@ -59,21 +58,6 @@ export function nameAnonymous(
     const stem = isKept ? earlier : newStem(service.Spec, path, sources)
     return same.map((one) => ({ ...one, Name: `${stem}${suffixOf(one)}` }))
   })
-}
-
-/** Why the volumes cannot move, if a skepd of their hosts does not know the steps for that. */
-export async function findOlderNode(
-  hosts: readonly Member[],
-  found: readonly FoundVolume[],
-): Promise<string | undefined> {
-  for (const host of hosts.filter(({ id }) => found.some(({ Host }) => Host === id)))
-    try {
-      await host.run({ Kind: 'probe', Sites: [] })
-    } catch (thrown) {
-      if (kindOf(thrown) !== 'invalid') throw thrown
-      return `skepd on ${host.name} is too old to copy them`
-    }
-  return undefined
 }
 
 /** A sentence for each of the volumes that has files. */

@@ -29,7 +29,7 @@ async function describeHost(host: Member): Promise<string[]> {
       ...describeLackingPlugins(dockers ?? [], own),
     ]
   } catch (thrown) {
-    return [`the settings of dockerd and skepd were not compared. If skepd is older, upgrade it (${messageOf(thrown)})`]
+    return [`the settings of dockerd and skepd were not compared: ${messageOf(thrown)}`]
   }
 }
 

@@ -148,8 +148,7 @@ export class Sessions implements Disposable {
         members.push(await inTime(clock, this.open({ id, name, node, socket, skep: api.onNode(id) })))
       } catch (thrown) {
         if (kindOf(thrown) === 'conflict' || kindOf(thrown) === 'forbidden') throw thrown
-        const reason = kindOf(thrown) === 'notFound' ? 'its skepd is too old: upgrade it' : messageOf(thrown)
-        reasons.push(`${name}: ${reason}`)
+        reasons.push(`${name}: ${messageOf(thrown)}`)
       }
     }
     return { members, reasons }

@@ -1,4 +1,4 @@
-import { conflict, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { conflict, messageOf } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import type { Config } from '#model/engine-api/secret.js'
 import { describeRecovery, journalName } from '#model/hosts/migration.js'
@@ -89,12 +89,7 @@ export async function readSwarmJournal(manager: EngineApi): Promise<{ config: Co
   }
 }
 
-/** The migrations of the host's own projects and containers. Throws `unsupported` if its skepd cannot move any. */
+/** The migrations of the host's own projects and containers. */
 export async function readHostJournal(host: Member): Promise<Entry[]> {
-  try {
-    return (await host.run({ Kind: 'read-journal' })).Entries
-  } catch (thrown) {
-    if (kindOf(thrown) !== 'invalid') throw thrown
-    throw new StatusError('unsupported', 'its skepd is too old to move containers: upgrade it')
-  }
+  return (await host.run({ Kind: 'read-journal' })).Entries
 }

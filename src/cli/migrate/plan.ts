@@ -1,7 +1,7 @@
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
 import type { AnonymousVolume } from '#model/hosts/migration-entry.js'
-import { describeFilled, findAnonymous, findOlderNode, nameAnonymous } from './anonymous-volumes.js'
+import { describeFilled, findAnonymous, nameAnonymous } from './anonymous-volumes.js'
 import { findRecord, isUp, networkNamesOf, type Container } from './containers/containers.js'
 import { planContainers, recordContainers, withContainerVolumes } from './containers/plan.js'
 import { isStopped, originalSpec } from './docker-services.js'
@@ -154,9 +154,7 @@ async function planAnonymous(
   for (const service of services) {
     const found = findAnonymous('docker', docker, service, places)
     const unfit = hosts.find((host) => found.some(({ Host }) => Host === host.id) && findObstacle(service, host))
-    const obstacle = unfit
-      ? `in skep, ${unfit.name} ${findObstacle(service, unfit)}`
-      : await findOlderNode(hosts, found)
+    const obstacle = unfit && `in skep, ${unfit.name} ${findObstacle(service, unfit)}`
     if (skips) notes.push(...(await describeFilled(hosts, found)))
     else if (obstacle === undefined) moving.push(...nameAnonymous(service, found, places, places))
     else

@@ -52,11 +52,7 @@ export async function findSites(
     const own = containers[index] ?? []
     const sources = listSources(staying, inDocker[index] ?? [], units)
     const probes = listProbes(host.node.Status?.Addr ?? '', services, own, names).slice(0, probesMax)
-    const answers = await probe(host, probes).catch((thrown: unknown) => {
-      if (kindOf(thrown) !== 'invalid') throw thrown
-      swarms.context.stderr.write(`Warning: skepd on ${host.name} is too old to check that its sites keep answering\n`)
-      return []
-    })
+    const answers = await probe(host, probes)
     return probes.map((one, at) => ({
       ...one,
       Host: host.id,

@@ -1,7 +1,7 @@
 import { constants } from 'node:os'
 import { kindOf } from '#base/errors.js'
 import { goDuration } from '#base/human-duration.js'
-import { describeRevisionMessage } from '#model/monitoring/failure-of-json.js'
+import { describeRevisionMessage } from '#model/engine-api/failures.js'
 import { describeFaultOrigin } from '#model/stacks/proof.js'
 import type { Context } from '../context.js'
 import { errorText, ExitError } from '../errors.js'
@@ -162,10 +162,8 @@ class Wait {
       throw thrown
     })
     const { Outcome: outcome } = read
-    // A daemon of 0.3.0 lets a revision fail at the second crash, and complete later.
-    const isVerdict = this.followers.length === 0 || this.followers.some(({ hasVerdicts }) => hasVerdicts)
     if (this.options.acceptsRun && outcome === 'failed' && 'HasRun' in read) return true
-    if (outcome === 'completed' || (!isVerdict && (outcome === 'running' || outcome === 'failed'))) return true
+    if (outcome === 'completed') return true
     if (outcome === 'running') {
       this.showRevisionWait(read.Message)
       return false

@@ -1,6 +1,6 @@
 import { describeCanaryFigures } from '#model/services/canary-text.js'
 import type { Failure } from '#model/monitoring/failure.js'
-import { failureOfTaskJson } from '#model/monitoring/failure-of-json.js'
+import { failureOfTaskJson } from '#model/engine-api/failures.js'
 import type { Rounds } from './rounds.js'
 import type { Snapshot } from './updater.js'
 import { isRunning, isWaiting } from './task-states.js'

@@ -1,7 +1,7 @@
 import { plainLine } from '#base/plain-line.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import { chainOf, hasKind, isAboutTasks, outputOf, taskIdOf, type Failure } from '#model/monitoring/failure.js'
-import { failureOfTaskJson, failureOfUpdateJson } from '#model/monitoring/failure-of-json.js'
+import { failureOfTaskJson, failureOfUpdateJson } from '#model/engine-api/failures.js'
 import {
   describeFailure,
   describeOutlook,
@@ -113,7 +113,7 @@ async function nameOf(context: Context, task: SwarmTask): Promise<string> {
   return `${service}${task.Slot ? `.${task.Slot}` : ''}${node === '' ? '' : ` on ${node}`}`
 }
 
-/** Docker's engine and a leader of 0.4.0 may name a task without its error, and only the task has the whole output. */
+/** Docker's engine may name a task without its error, and only the task has the whole output. */
 function withCauseOf(task: SwarmTask, failure: Failure): Failure {
   if (failure.cause) return { ...failure, cause: withCauseOf(task, failure.cause) }
   const own = task.Status?.State === 'complete' ? ({ kind: 'exited', exitCode: 0 } as const) : failureOfTaskJson(task)

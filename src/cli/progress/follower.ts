@@ -1,6 +1,6 @@
 import { kindOf, messageOf } from '#base/errors.js'
 import type { RolloutJson, SwarmService } from '#model/engine-api/extensions.js'
-import { failureOfRolloutJson } from '#model/monitoring/failure-of-json.js'
+import { failureOfVerdictJson } from '#model/engine-api/failures.js'
 import type { Context } from '../context.js'
 import { CanaryWatch } from './canary-watch.js'
 import { findAwaitedCanary, findRunningMigration } from './dependency-watch.js'
@@ -45,8 +45,6 @@ export interface Result {
 export class Follower {
   readonly ref: string
   result: Result | undefined
-  /** Whether the daemon gives verdicts. */
-  hasVerdicts = false
   private readonly shown: ServiceProgress
   private readonly canary: CanaryWatch
   /** The tasks that were up to date while the change was the newest. */
@@ -88,12 +86,11 @@ export class Follower {
       return void (this.result = { failure: `Service ${this.ref} was replaced, by a restore or after its removal.` })
     const { service, atMs } = read
     const records = service.Skep?.Rollouts ?? []
-    this.hasVerdicts = records.length > 0
     if (!this.withoutVerdict) this.rollout ??= records.find(({ Outcome }) => Outcome === 'running')?.ID
     const at = records.findIndex(({ ID }) => ID === this.rollout)
     const [own, next] = at < 0 ? [] : records.slice(at)
     // A record that is gone has had many successors.
-    if (this.hasVerdicts && this.rollout !== undefined && (!own || own.Outcome === 'superseded'))
+    if (records.length > 0 && this.rollout !== undefined && (!own || own.Outcome === 'superseded'))
       return this.fail(service, { kind: 'superseded' })
     const isOpen = !own || own.Outcome === 'running'
     if (isOpen && service.Skep?.Canary?.State === 'waiting') return this.followCanary(service)
@@ -159,11 +156,11 @@ export class Follower {
       const canary = await findAwaitedCanary(this.rounds, snapshot)
       return canary && { kind: 'failed', failure: canary }
     }
-    const failure = failureOfRolloutJson(own)
+    const failure = failureOfVerdictJson(own)
     if (!failure) return own.Outcome === 'completed' ? 'completed' : { kind: 'superseded' }
     if (own.Outcome === 'failed') return { kind: 'failed', failure, taskId: own.TaskID }
     if (next?.Outcome === 'running') return undefined
-    const ofRollback = next?.Outcome === 'failed' && failureOfRolloutJson(next)
+    const ofRollback = next?.Outcome === 'failed' && failureOfVerdictJson(next)
     return ofRollback
       ? { kind: 'failed', failure: ofRollback, taskId: next.TaskID, rolledBack: failure }
       : { kind: 'rolled-back', failure, isOver: next?.Outcome === 'completed' }

@@ -1,6 +1,6 @@
 import { listSome } from '#base/list-some.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
-import { failureOfUpdateJson } from '#model/monitoring/failure-of-json.js'
+import { failureOfUpdateJson } from '#model/engine-api/failures.js'
 import { describeFailure } from '#model/monitoring/failure-text.js'
 import { ProgressLines, type Progress } from './lines.js'
 import { failureText, isJob, isWaiting, isWanted, latestFailure, monitorMsOf } from './task-states.js'

@@ -1,6 +1,6 @@
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import { defaultMonitorMs } from '#model/services/lasting.js'
-import { failureOfTaskJson } from '#model/monitoring/failure-of-json.js'
+import { failureOfTaskJson } from '#model/engine-api/failures.js'
 
 /** The states of a task up to running, as numbers for bars. 10 and above are final states. */
 const numbers: Record<string, number> = {

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { waitingMaxMs } from '#model/services/start-limits.js'
 import type { Failure } from '#model/monitoring/failure.js'
-import { failureOfRolloutJson, failureOfUpdateJson } from '#model/monitoring/failure-of-json.js'
+import { failureOfVerdictJson, failureOfUpdateJson } from '#model/engine-api/failures.js'
 import type { Setback } from './failure-report.js'
 import { isJob, monitorMsOf, waitsForTurn } from './task-states.js'
 import type { Snapshot } from './updater.js'
@@ -12,7 +12,7 @@ const warnAfterMs = 20_000
 
 /**
  * Waits as the docker client does, where no verdict is to come: until the daemon pauses the update, or all tasks have run
- * for the monitoring period. Docker's engine and skepd before 0.4.0 give no verdicts. Nor does the leader give a second
+ * for the monitoring period. Docker's engine gives no verdicts. Nor does the leader give a second
  * one on a change that has failed, although its service may recover.
  */
 export class WaitWithoutVerdict {
@@ -55,7 +55,7 @@ export class WaitWithoutVerdict {
     const last = service.Skep?.Rollouts?.at(-1)
     if (last && isRollingOut && !tasks.some(waitsForTurn)) this.lackingSinceMs = nowMs
     const lackingMs = nowMs - (this.lackingSinceMs ??= nowMs)
-    const failure = last?.Outcome === 'failed' && failureOfRolloutJson(last)
+    const failure = last?.Outcome === 'failed' && failureOfVerdictJson(last)
     if (failure) return lackingMs < waitingMaxMs ? undefined : { kind: 'failed', failure, taskId: last.TaskID }
     if (lackingMs < warnAfterMs || this.hasWarned) return undefined
     this.hasWarned = true

@@ -70,8 +70,7 @@ export interface Deployed {
   stack: string
   /** In the order in which they start. */
   specs: readonly ServiceSpec[]
-  /** Absent if the managers have got the changes one by one. */
-  applied?: AppliedChangesJson | undefined
+  applied: AppliedChangesJson
   /** The ids of the changes that `applied` does not name, by the names of their services. */
   rollouts?: ReadonlyMap<string, number | undefined>
   /** The names of the services that are unchanged, and whose last change has completed. */
@@ -93,15 +92,14 @@ export async function followStack(context: Context, deployed: Deployed, flags: W
 /** Waits for the verdicts on the services and the revision, and for the leader's rollback after a failure. */
 export async function followApplied(context: Context, deployed: Deployed, options: WaitOptions): Promise<void> {
   const { stack, specs, applied, rollouts: others = [] } = deployed
-  const written = (applied?.Changes ?? []).filter(({ Kind, Action }) => Kind === 'service' && Action !== 'remove')
+  const written = applied.Changes.filter(({ Kind, Action }) => Kind === 'service' && Action !== 'remove')
   const rollouts = new Map([...others, ...written.map(({ Name, Rollout }) => [Name, Rollout] as const)])
   const changes = specs.map(({ Name: ref = '' }) => ({ ref, rollout: rollouts.get(ref) }))
-  const revision = applied?.Revision === undefined ? {} : { revision: { stack, number: applied.Revision } }
+  const revision = applied.Revision === undefined ? {} : { revision: { stack, number: applied.Revision } }
   const follow = (): Promise<void> => followChanges(context, changes, { ...options, ...revision, isSummary: true })
-  const isWithoutRevision = applied !== undefined && applied.Revision === undefined
-  if (options.isUndone || isWithoutRevision) return follow()
-  await followWithUndo(context, { stack, number: applied?.Revision }, options, follow)
-  if (applied?.Revision !== undefined) await warnOfSnapshot(context, stack, applied.Revision)
+  if (options.isUndone || applied.Revision === undefined) return follow()
+  await followWithUndo(context, { stack, number: applied.Revision }, options, follow)
+  await warnOfSnapshot(context, stack, applied.Revision)
 }
 
 /** Most deployments go on without a whole snapshot, which may only show while it is taken. */

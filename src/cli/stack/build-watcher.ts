@@ -17,11 +17,11 @@ export class BuildWatcher {
     asked: SourceJson,
     private readonly quiet: boolean,
   ) {
-    this.done = new Set(asked.Builds?.filter(({ Result }) => Result !== 'running').map(({ ID }) => ID))
+    this.done = new Set(asked.Builds.filter(({ Result }) => Result !== 'running').map(({ ID }) => ID))
   }
 
-  /** Call it with each new state of the source. A daemon of 0.4.0 lists no builds. */
-  async show({ Builds: builds = [], NewestCommit: newest }: SourceJson): Promise<void> {
+  /** Call it with each new state of the source. */
+  async show({ Builds: builds, NewestCommit: newest }: SourceJson): Promise<void> {
     for (const build of builds) {
       if (this.done.has(build.ID)) continue
       if (!this.quiet) await this.showOutput(build)

@@ -9,8 +9,7 @@ import { invalid, kindOf } from '#base/errors.js'
 import type { Build } from '#compose/specification.js'
 import { splitReference } from '#model/images/image-reference.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
-import { approvedBuildsSince, buildIdsSince, plannedNameOf, temporaryNameOf } from '#model/images/planned-build.js'
-import { isAtLeast } from '#model/release.js'
+import { temporaryNameOf } from '#model/images/planned-build.js'
 import { allServices, type BuildProject } from '../compose/build-order.js'
 import { buildService } from '../compose/build-service.js'
 import { imageName } from '../compose/names.js'
@@ -33,18 +32,9 @@ interface NamedBuild extends BuiltImage {
   temporaryName?: string
 }
 
-/**
- * The tag that a build has until it is approved:
- * - `own`: one that no other deployment has.
- * - `shared`: `plannedNameOf`, for a daemon of 0.4.0.
- * - `none`: the image's own name. That is for older daemons, and for 0.4.0 if no approval is needed.
- */
-type Tagging = 'own' | 'shared' | 'none'
-
 /** Disposing of it removes the temporary tags. */
 export class StackBuilds implements AsyncDisposable {
   private builds: NamedBuild[] = []
-  private tagging: Tagging = 'none'
   private readonly namesToRemove = new Set<string>()
 
   constructor(
@@ -57,33 +47,22 @@ export class StackBuilds implements AsyncDisposable {
     return this.builds.some(({ temporaryName }) => temporaryName !== undefined)
   }
 
-  /** For `PlannedImages`, because a daemon of 0.4.0 ignores the ids in specs. */
-  get sharedNames(): string[] {
-    const isPlanned = ({ name, temporaryName }: NamedBuild): boolean => temporaryName === plannedNameOf(name)
-    return this.builds.filter(isPlanned).map(({ name }) => name)
-  }
-
   /** The build of this name, in any spelling. If several services build the name, it is the last one's. */
   find(name: string): BuiltImage | undefined {
     return this.builds.find((build) => isSameImageName(build.name, name))
   }
 
   /** Builds the images of the services that have `build`. */
-  async build(file: StackFile, { quiet, reused, isSideBySide }: BuildOptions, needsApproval: boolean): Promise<void> {
+  async build(file: StackFile, { quiet, reused, isSideBySide }: BuildOptions): Promise<void> {
     const { context, stack } = this
     const project = projectOf(file, stack)
     const all = listBuilds(project)
     if (all.length === 0) return
     for (const one of all) if (!reused?.has(one.key)) checkSourceIsHere(one)
-    this.tagging = await this.chooseTagging(needsApproval)
-    if (needsApproval && this.tagging === 'none')
-      context.stderr.write(
-        'WARNING: this daemon tags the builds before the plan is approved, so a forced update of a service would roll them out. Upgrade the managers\n',
-      )
     const nonce = randomBytes(6).toString('hex')
     const run = async (shown: Context, one: ServiceBuild, after?: readonly BuildGroup[]): Promise<void> => {
       const { key, service, build, image, names } = one
-      const nameOf = (name: string): string => this.temporaryNameFor(name, image, nonce)
+      const nameOf = (name: string): string => temporaryNameOf(name, stack, nonce)
       const tags = [...new Set(names.map(nameOf))].filter((tag) => tag !== nameOf(image))
       const changed = { ...build, tags, additional_contexts: this.contextsOf(project, build, after) }
       const services = { ...project.services, [key]: { ...service, build: changed } }
@@ -97,7 +76,7 @@ export class StackBuilds implements AsyncDisposable {
           ...(registries ? [`--only-logins=${registries.join(',')}`] : []),
         ],
       })
-      if (this.tagging === 'own') for (const name of names) this.namesToRemove.add(nameOf(name))
+      for (const name of names) this.namesToRemove.add(nameOf(name))
       for (const name of names) await this.addTagged(name, nameOf(name))
     }
     if (isSideBySide)
@@ -109,22 +88,20 @@ export class StackBuilds implements AsyncDisposable {
     }
   }
 
-  /** Takes the builds that `--plan --build` has left for this plan. On a daemon of 0.4.0 they may be another plan's. */
+  /** Takes the builds that `--plan --build` has left for this plan. */
   async takeFromPlan(file: StackFile, planId: string): Promise<void> {
     const all = listBuilds(projectOf(file, this.stack))
     if (all.length === 0 || !/^[0-9a-f]{1,32}$/.test(planId)) return
-    this.tagging = await this.chooseTagging(true)
-    if (this.tagging === 'none') return
-    for (const { image, names } of all)
+    for (const { names } of all)
       for (const name of names)
-        await this.addTagged(name, this.temporaryNameFor(name, image, planKeyOf(planId))).catch((thrown: unknown) => {
+        await this.addTagged(name, temporaryNameOf(name, this.stack, planKeyOf(planId))).catch((thrown: unknown) => {
           if (kindOf(thrown) !== 'notFound') throw thrown
         })
   }
 
   /** Leaves the builds for a later command with `--if-plan`. */
   async keepForPlan(planId: string): Promise<void> {
-    if (this.tagging === 'own') await this.tagAll((name) => temporaryNameOf(name, this.stack, planKeyOf(planId)))
+    await this.tagAll((name) => temporaryNameOf(name, this.stack, planKeyOf(planId)))
   }
 
   /** Services run the builds now, so no plan needs to keep them. */
@@ -147,24 +124,12 @@ export class StackBuilds implements AsyncDisposable {
     for (const name of this.namesToRemove) await this.context.api.images.remove(name).catch(() => undefined)
   }
 
-  private async chooseTagging(needsApproval: boolean): Promise<Tagging> {
-    const { Version: version = '' } = await this.context.api.system.version()
-    if (isAtLeast(version, buildIdsSince)) return 'own'
-    return needsApproval && isAtLeast(version, approvedBuildsSince) ? 'shared' : 'none'
-  }
-
-  /** `name` is the service's `image`, or one of its `build.tags`. */
-  private temporaryNameFor(name: string, image: string, key: string): string {
-    if (this.tagging === 'own') return temporaryNameOf(name, this.stack, key)
-    return this.tagging === 'shared' ? plannedNameOf(image) : name
-  }
-
   private add(build: NamedBuild): void {
     this.builds = [...this.builds.filter(({ name }) => !isSameImageName(name, build.name)), build]
   }
 
   private async addTagged(name: string, tag: string): Promise<void> {
-    this.add({ ...(await readBuiltImage(this.context, tag)), name, ...(tag !== name && { temporaryName: tag }) })
+    this.add({ ...(await readBuiltImage(this.context, tag)), name, temporaryName: tag })
   }
 
   private async tagAll(targetOf: (name: string) => string): Promise<void> {

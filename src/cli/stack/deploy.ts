@@ -6,7 +6,7 @@ import { StackBuilds } from './builds.js'
 import { withImageNames } from './built-images.js'
 import { checkHasServices, findHasDefaults, findStack } from './defaults.js'
 import { prepareDeployment, type DeploymentInput, type DeployOptions } from './deployment/deployment.js'
-import { hasBuildsOfOtherPlan, printUnseenNotes, rehearseIfAsked, reviewIfNeeded, showPlan } from './deployment/plan.js'
+import { printUnseenNotes, rehearseIfAsked, reviewIfNeeded, showPlan } from './deployment/plan.js'
 import { approveBuilds, sendChanges } from './deployment/send.js'
 import { warnOfFile } from './file-warnings.js'
 import type { StackFile } from './load.js'
@@ -46,9 +46,8 @@ export async function deployStack(
 
 /** The steps of a deployment, in their order. The exit code is 1 if the user declines one. */
 async function deployWith(input: DeploymentInput): Promise<Deployed | number> {
-  const { context, stack, options } = input
+  const { options } = input
   const deployment = await prepareDeployment(input)
-  if (await hasBuildsOfOtherPlan(deployment)) return deployWith({ ...input, builds: new StackBuilds(context, stack) })
   if (options.plan) return showPlan(deployment)
   const { isApproved, plan } = await reviewIfNeeded(deployment)
   if (!isApproved) return 1

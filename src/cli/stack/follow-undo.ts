@@ -1,6 +1,6 @@
 /** Waiting for a deployment that the leader rolls back if it fails. */
 import { delay } from '#base/clock.js'
-import { failureOfRevisionJson, describeRevisionMessage } from '#model/monitoring/failure-of-json.js'
+import { failureOfVerdictJson, describeRevisionMessage } from '#model/engine-api/failures.js'
 import { describeLeftBehind, describeVerdict } from '#model/stacks/aftermath.js'
 import {
   describeChoices,
@@ -125,10 +125,10 @@ async function report(
   const hasUndoFailed = undo !== undefined && failed.Rollback === 'failed'
   const lines = [
     own && `The deployment of ${stack} failed: ${describeRevisionMessage(own)}`,
-    ...(await readOutput(context, own && failureOfRevisionJson(own))),
+    ...(await readOutput(context, own && failureOfVerdictJson(own))),
     describeDecision(stack, failed),
     !isPending && describeVerdict(stack, aftermath),
-    ...(hasUndoFailed ? await readOutput(context, failureOfRevisionJson(undo)) : []),
+    ...(hasUndoFailed ? await readOutput(context, failureOfVerdictJson(undo)) : []),
     ...(isShort && failed.Services.length > listedServicesMax
       ? [describeLeftServices(failed) || 'All services run as before.']
       : listWhatRuns(failed)),

@@ -2,7 +2,7 @@ import { humanSize } from '#base/byte-size.js'
 import { conflict } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
 import type { StackRestoreJson } from '#model/backups/restore-requests.js'
-import { describeRevisionMessage, failureOfRevisionJson } from '#model/monitoring/failure-of-json.js'
+import { describeRevisionMessage, failureOfVerdictJson } from '#model/engine-api/failures.js'
 import { nothingChanged } from '#model/stacks/change-plan.js'
 import type { ForkPlanJson, ForkRequestJson } from '#model/stacks/stack-fork.js'
 import type { Context } from '../context.js'
@@ -38,5 +38,5 @@ export async function explainFailure(context: Context, stack: string, number: nu
   await waitUntil(context, verdictWaitMs, listObstacles).catch(() => undefined)
   const revision = await read()
   if (revision?.Outcome !== 'failed' && revision?.Outcome !== 'rolled_back') return undefined
-  return [describeRevisionMessage(revision), ...(await readOutput(context, failureOfRevisionJson(revision)))].join('\n')
+  return [describeRevisionMessage(revision), ...(await readOutput(context, failureOfVerdictJson(revision)))].join('\n')
 }

@@ -39,8 +39,6 @@ import { withSharedDefaultVolumes } from './volumes-from.js'
 export interface ImageOptions extends ResolveOptions {
   /** Set to build the images first. */
   build?: BuildOptions
-  /** The command may end at its plan. */
-  needsApproval?: boolean
   /** The stack has the defaults of `skep deploy`, or is about to get them. */
   hasDefaults?: boolean
   /** The stack is a sealed copy, whose networks the leader names and configures. */
@@ -119,7 +117,7 @@ export async function prepareStack(
       shipment?.mountIn(unordered)
       return { Stack: stack, Secrets: secrets.own, Configs: configs.own, Networks: networks.own, Services: unordered }
     })
-    await builds.build(file, options.build, options.needsApproval ?? false)
+    await builds.build(file, options.build)
   }
   const present = await listPresent()
   const deployed = new Map(present.map((service) => [shortName(stack, service.Spec?.Name ?? ''), service]))

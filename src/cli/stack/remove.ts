@@ -15,14 +15,14 @@ import { printRemovalNotes } from '../prune.js'
 const pollPeriodMs = 200
 
 /** An object of a stack in the cluster. */
-export interface StackObject {
+interface StackObject {
   kind: 'service' | 'secret' | 'config' | 'network'
   id: string
   name: string
 }
 
 /** All objects with the stack's label, in the order in which to remove them. */
-export async function objectsOf(api: EngineApi, stack: string): Promise<StackObject[]> {
+async function objectsOf(api: EngineApi, stack: string): Promise<StackObject[]> {
   const filters = ofStack(stack)
   const [services, secrets, configs, networks] = await Promise.all([
     api.services.list({ filters }),
@@ -44,7 +44,7 @@ export async function objectsOf(api: EngineApi, stack: string): Promise<StackObj
 }
 
 /** Removes an object, and prints it. An object that is gone already is fine. */
-export async function removeObject({ api, stderr }: Context, { kind, id, name }: StackObject): Promise<void> {
+async function removeObject({ api, stderr }: Context, { kind, id, name }: StackObject): Promise<void> {
   stderr.write(`Removing ${kind} ${name}\n`)
   try {
     await api[`${kind}s`].remove(id)
@@ -83,30 +83,26 @@ async function describeWayBack(
   volumes: RemovedVolumesJson['Removed'],
 ): Promise<string[]> {
   const fates = volumes.map(({ Name: name, Data: fate }) => ({ name, fate }))
-  const ofOldNodes = volumes.flatMap(({ Name, Node, Data }) =>
-    Data ? [] : `WARNING: the data of ${Name} was not kept, because ${Node} runs an older release.`,
-  )
   const removed = await api.stacks.findRemoved(stack)
   if (!removed) return describeFates(fates)
   if ('Error' in removed)
-    return [`WARNING: stack ${stack} was not kept, because ${removed.Error}.`, ...describeFates(fates), ...ofOldNodes]
+    return [`WARNING: stack ${stack} was not kept, because ${removed.Error}.`, ...describeFates(fates)]
   const withVolumes = fates.some(({ fate }) => fate === 'kept') ? ', and its volumes while the disk has room' : ''
   return [
     `Stack ${stack} is kept for 2 days from its removal${withVolumes}. To bring it back, run "${restoreCommand(stack, removalMomentId)}".`,
     ...describeFates(fates.filter(({ fate }) => fate !== 'kept')),
-    ...ofOldNodes,
   ]
 }
 
 async function warnOfHalfRestored({ api, stderr }: Context, stack: string): Promise<void> {
-  // Most stacks have no restore, and Docker and older releases lack the route.
+  // Most stacks have no restore, and Docker's engine lacks the route.
   const restore = await api.restores.inspect(stack).catch(() => undefined)
   if (restore?.Warning) stderr.write(escapeInLines(`WARNING: ${restore.Warning}.\n`))
 }
 
 /**
- * Removes a stack's services and all that its file made, also what a deployment adds meanwhile: that one finds its first objects
- * gone, and removes what it makes later. With `wait`, returns when the stack's tasks have ended.
+ * Removes a stack's services and all that its file made, also what a deployment adds meanwhile. With `wait`, returns
+ * when the stack's tasks have ended.
  */
 async function removeStack(context: Context, stack: string, wait: boolean): Promise<void> {
   const { api, clock, signal, stderr } = context
@@ -155,13 +151,13 @@ async function removeSource({ api, stderr }: Context, stack: string): Promise<bo
   return true
 }
 
-/** The secret may be the only copy of the repository's password. Docker and skep 0.1.0 lack the route, and backups. */
+/** The secret may be the only copy of the repository's password. Docker's engine lacks the route, and backups. */
 async function findVolumeBackedUpWith(api: EngineApi, secret: string): Promise<string | undefined> {
   try {
     const statuses = await api.volumes.listStatuses()
     return statuses.find(({ LastBackupSecret }) => LastBackupSecret?.toLowerCase() === secret.toLowerCase())?.Name
   } catch (thrown) {
-    if (kindOf(thrown) === 'notFound' || kindOf(thrown) === 'unsupported') return undefined
+    if (errorCodeOf(thrown) === 'no-route') return undefined
     throw thrown
   }
 }

@@ -1,4 +1,3 @@
-import { kindOf } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
 import { outdatedPlan, refusedChanges, type ChangePlanJson } from '#model/stacks/change-plan.js'
 import { headlineLines, needsConsent, planLines, planText } from '#model/stacks/plan-text.js'
@@ -49,32 +48,18 @@ export interface PlanScope {
 }
 
 /**
- * Has the managers check the changes, before any is made. Returns the exit code if the command ends here, and else the plan
- * if the daemon makes one. Throws as `approvePlan` does.
+ * Has the managers check the changes, before any is made. Returns the exit code if the command ends here, and else the plan.
+ * Throws as `approvePlan` does.
  */
 export async function reviewChanges(
   context: Context,
   changes: Changes,
   options: ReviewOptions,
   prefix = '',
-): Promise<number | ChangePlanJson | undefined> {
-  if (options.plan) return printPlan(context, await context.api.plans.make(changes), options, { prefix })
-  const plan = await makePlanIfSupported(context, changes, options)
-  return !plan || (await approvePlan(context, plan, options, { prefix })) ? plan : 1
-}
-
-/** An older daemon deploys without a plan, as it always did, unless the user names one. */
-export async function makePlanIfSupported(
-  { api }: Context,
-  changes: Changes,
-  { ifPlan }: ReviewOptions,
-): Promise<ChangePlanJson | undefined> {
-  try {
-    return await api.plans.make(changes)
-  } catch (thrown) {
-    if (kindOf(thrown) === 'unsupported' && ifPlan === undefined) return undefined
-    throw thrown
-  }
+): Promise<number | ChangePlanJson> {
+  const plan = await context.api.plans.make(changes)
+  if (options.plan) return printPlan(context, plan, options, { prefix })
+  return (await approvePlan(context, plan, options, { prefix })) ? plan : 1
 }
 
 /** Returns the exit code of `--plan`. */

@@ -17,7 +17,7 @@ export interface ServiceBuild {
   service: Service
   build: Build
   image: string
-  /** `image` is last, because a daemon of 0.4.0 drops the temporary tag when the build gets that name. */
+  /** `image`, and the tags of the build. */
   names: string[]
   /** The keys of the builds whose images its Dockerfile names. */
   bases: readonly string[]

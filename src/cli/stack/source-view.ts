@@ -28,8 +28,6 @@ export function formatSource(stack: string, source: SourceJson, nowMs: number): 
     Variables: source.Variables.join(', '),
     'Deploy key': source.DeployKey,
     Running: running ? describeRunning(running) : '',
-    // A manager of 0.4.0 tells only which commit it has deployed last.
-    Deployed: !running && source.State === 'up to date' ? describeCommit(source.Commit) : '',
     Newest: describeCommit(source.NewestCommit, source.Subject),
     State: [describeSourceState(source), ...notes].filter(Boolean).join(', '),
     Plan: source.PlanID,

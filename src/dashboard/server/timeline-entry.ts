@@ -1,9 +1,6 @@
 import type { ClusterEvent } from '#model/control.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import { categoryOf, type EventCategory } from '#model/monitoring/history.js'
-import { failureOfRevision } from '#model/monitoring/failure-of.js'
-import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
-import type { RevisionOutcome } from '#model/stacks/stack-history.js'
 import { isStackName } from '#model/stacks/stack.js'
 
 /** An event of the swarm in words. */
@@ -84,9 +81,7 @@ function describeDeployment({ revision, outcome = '', rollbackTo, commit, messag
     commit && `commit ${commit.replace(/^([0-9a-f]{7})[0-9a-f]{33,}/, '$1')}`,
   ]
   const text = facts.filter(Boolean).join(', ')
-  // An event of 0.4.0 has no reason.
-  const failure = reason === undefined ? failureOfRevision({ outcome: outcome as RevisionOutcome, message }) : undefined
-  const why = reason ?? (failure ? describeRevisionFailure(failure) : message)
+  const why = reason ?? message
   return [outcome === 'running' ? 'deploying' : outcome, why ? `${text}: ${why}` : text]
 }
 

@@ -81,8 +81,8 @@ export interface DrainPlanJson {
   Moves: PlannedMoveJson[]
   /** Without the tasks that move with a volume. */
   Tasks: PlannedTasksJson[]
-  /** The data that would stay on the node. Absent from older daemons. */
-  Left?: LeftDataJson
+  /** The data that would stay on the node. */
+  Left: LeftDataJson
   /** About members of clusters that would be away, share a host or wait. Absent if there are none. */
   Warnings?: string[]
 }

@@ -12,7 +12,7 @@ export interface ImageScan {
   Packages: number
   /** How many of them belong to an ecosystem that the advisories in the OSV format do not cover. */
   Uncovered?: number
-  /** The gaps in the scan, with a sentence for each. Absent if there is none. Since 0.2.0. */
+  /** The gaps in the scan, with a sentence for each. Absent if there is none. */
   Unchecked?: string[]
   /** The program that did the scan: `grype` or `trivy`. Absent for advisories in the OSV format. */
   Scanner?: string

@@ -20,8 +20,8 @@ export interface RemovalFacts {
   /** Sentences about the programs, certificates and plugins that skepd has from Docker. */
   Breaks: string[]
   Notes: string[]
-  /** Sentences about the cron jobs and timers that call Docker, or may. Release 0.4.0 does not examine them. */
-  Jobs?: { Breaks: string[]; Unknown: string[] }
+  /** Sentences about the cron jobs and timers that call Docker, or may. */
+  Jobs: { Breaks: string[]; Unknown: string[] }
 }
 
 /** The contents of Docker's data directory, which can be read while dockerd is stopped. */

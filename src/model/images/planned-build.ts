@@ -4,22 +4,14 @@
  */
 import { splitReference } from './image-reference.js'
 
-/** The first release whose daemons know planned builds, and restarts that keep the image. */
-export const approvedBuildsSince = '0.4.0'
-/** The first release whose daemons take the id of a build from a spec, and know `temporaryNameOf`. */
-export const buildIdsSince = '0.5.0'
-
 const tagLengthMax = 128
 const temporaryPattern = /:[\w.-]+\.skep-([0-9a-f]{12})-[0-9a-z]+$/
 
-/** The temporary name that clients and daemons of 0.4.0 use: `web:2.skep-plan` for `web:2`. All deployments share it. */
-export function plannedNameOf(image: string): string {
-  return withTagSuffix(image, '.skep-plan')
-}
-
 /** The temporary name of one deployment's build. `key` is random, or names its plan. */
 export function temporaryNameOf(image: string, stack: string, key: string): string {
-  return withTagSuffix(image, `.skep-${builderIdOf(stack)}-${key}`)
+  const { name, tag } = splitReference(image)
+  const suffix = `.skep-${builderIdOf(stack)}-${key}`
+  return `${name}:${(tag || 'latest').slice(0, tagLengthMax - suffix.length)}${suffix}`
 }
 
 /** Stands for a stack in tags, which the deployers of other stacks can read. It is the end of a 64-bit FNV-1a hash. */
@@ -32,9 +24,4 @@ export function builderIdOf(stack: string): string {
 /** The `builderIdOf` the stack. Undefined unless the name is from `temporaryNameOf`. */
 export function builderOfName(name: string): string | undefined {
   return temporaryPattern.exec(name)?.[1]
-}
-
-function withTagSuffix(image: string, suffix: string): string {
-  const { name, tag } = splitReference(image)
-  return `${name}:${(tag || 'latest').slice(0, tagLengthMax - suffix.length)}${suffix}`
 }

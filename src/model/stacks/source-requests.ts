@@ -86,8 +86,8 @@ export interface SourceJson extends SourceSummaryJson {
   Message: string
   PlanID: string
   Revision?: number
-  /** The oldest first. Absent before 0.5.0. */
-  Builds?: BuildJson[]
+  /** The oldest first. */
+  Builds: BuildJson[]
   IsHeld?: boolean
   Outages?: { Message: string; Remedy: string }[]
 }

@@ -64,7 +64,7 @@ export interface MaintenanceResultJson {
 export interface MissingNodeJson {
   NodeName: string
   /** `outdated`: its release has no maintenance pages. `no-proxy`: its proxy does not run. */
-  Cause: 'down' | 'outdated' | 'no-proxy' | 'unconfirmed'
+  Cause: 'down' | 'no-proxy' | 'unconfirmed'
 }
 
 export interface StackMaintenanceJson {

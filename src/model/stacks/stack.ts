@@ -65,9 +65,6 @@ export interface VolumeRemovalOrder {
   purge?: boolean | undefined
 }
 
-/** On a request for one secret, config or network: it is a step of a stack's deployment. */
-export const stackFileHeader = 'x-skep-stack-file'
-
 /** What `stack rm` leaves although it has the stack's label, because the stack's file does not define it. */
 export interface KeptObjectJson {
   Kind: 'secret' | 'config' | 'network'

@@ -16,9 +16,9 @@ export const foreignMatches: Record<string, Places> = {
     'src/cli/compose/watch/sync.ts': 1,
     'src/cli/errors.ts': 1,
     'src/cli/migrate/docker-managers.ts': 1,
-    'src/cli/stack/one-by-one/deployed-objects.ts': 1,
     'src/client/docker-errors.ts': 1,
     'src/daemon/sources/output-filter.ts': 1,
+    'src/model/engine-api/failures.ts': 3,
   },
   // It only chooses the lines that a message quotes.
   'the programs of a build': { 'src/cli/checkout/output.ts': 1 },

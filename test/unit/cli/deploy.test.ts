@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { notFound } from '#base/errors.js'
 import { compareOrigins, findOrigin, nameRepository, type OriginFacts } from '#cli/commands/deploy/origin.js'
 import { addressOf, describeSites, explainCertificates } from '#cli/commands/deploy/sites.js'
-import { isBroken } from '#cli/commands/deploy/without-judge.js'
 import type { Context } from '#cli/context.js'
 import { listBuildRegistries } from '#cli/stack/build-bases.js'
 import { groupBuilds, type ServiceBuild } from '#cli/stack/side-by-side.js'
@@ -354,13 +353,6 @@ describe('skep deploy', () => {
       assert.match(await describeFrom('ssh://host1', 'https://shop.localhost'), /only on the hosts themselves/)
       assert.doesNotMatch(await describeFrom('ssh://host1', 'https://localhost.example.com'), /only on/)
       assert.doesNotMatch(await describeFrom('unix:///lab.sock', 'https://shop.localhost'), /only on/)
-    })
-
-    it('may have a closed port only beside one that answers', () => {
-      const closed = port('9229/tcp', { State: 'fails' })
-      assert.equal(isBroken(closed, [closed, port('80/tcp')]), false)
-      assert.equal(isBroken(closed, [closed, port('80/tcp', { Service: 'other' })]), true)
-      assert.equal(isBroken({ ...closed, Status: 500 }, [port('80/tcp')]), true)
     })
   })
 })

@@ -70,6 +70,7 @@ describe("the dashboard's drain and activation", () => {
     const steps = describeDrain({
       Moves: [{ Volumes: ['data'], Services: ['db'], TargetID: 'n2', TargetName: 'h2', Problem: '' }],
       Tasks: [{ Service: 'big', Count: 1, Outcome: 'wait', Reason: 'no room' }],
+      Left: { Data: [], IsComplete: true },
     })
     assert.deepEqual(steps[0], { tone: 'bad', text: 'big: stops 1 task, which cannot be scheduled elsewhere: no room' })
     assert.match(steps[1]?.text ?? '', /^data: moves 0B to h2/)

@@ -107,7 +107,7 @@ export async function printStackInView(context: Context, listed: readonly string
   context.stderr.write(describeStack(stack))
 }
 
-/** `healthy` and the like, from the daemon or, if it is older, from the status. */
+/** `healthy` and the like, from the summary or, before API version 1.52, from the status. */
 function healthOf({ summary: { Health: health, Status: status = '', State: state } }: ProjectContainer): string {
   if (state !== 'running') return ''
   const found = health?.Status ?? /\((?:health: )?(healthy|unhealthy|starting)\)/.exec(status)?.[1] ?? ''

@@ -1,11 +1,9 @@
 import { readFileSync } from 'node:fs'
 import type { Config, Secret, SecretSpec } from '#model/engine-api/secret.js'
-import { errnoOf, invalid, StatusError } from '#base/errors.js'
+import { errnoOf, invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { FileObjectsClient } from '#client/file-objects.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { isAtLeast } from '#model/release.js'
-import { dropOldSince } from '#model/services/file-version.js'
 import { noun, verb, type Noun } from '../../command.js'
 import type { Context, InputStream } from '../../context.js'
 import { forEachArgument, inspectEach } from '../../each.js'
@@ -135,7 +133,6 @@ function updateVerb(kind: Kind) {
       const keepsContent = dropsOld && file === undefined && !flags.plan && flags['if-plan'] === undefined
       const data = keepsContent ? '' : await content(context.stdin, file, kind)
       if (dropsOld && !keepsContent && data === '') throw invalid(`the ${kind}'s new content is empty`)
-      if (dropsOld) await checkCanDropOld(context)
       const client: FileObjectsClient<Secret | Config, SecretSpec> = clientOf(context, kind)
       const { ID: id = '', Version: version, Spec: spec } = await client.inspect(ref)
       const next = { ...spec, Data: data }
@@ -172,16 +169,6 @@ function firstRolloutSince(
 ): number | undefined {
   const version = before.get(id)?.Version?.Index ?? 0
   return Skep?.Rollouts?.find(({ ID }) => ID >= version)?.ID
-}
-
-/** An older daemon would ignore the request, and keep a leaked value in silence. */
-async function checkCanDropOld({ api }: Context): Promise<void> {
-  const { Version: release = '' } = await api.system.version()
-  if (!isAtLeast(release, dropOldSince))
-    throw new StatusError(
-      'unsupported',
-      `--drop-old needs skep ${dropOldSince}, but the daemon runs ${release}: upgrade the managers`,
-    )
 }
 
 /** Whether the service uses the object. Jobs only get it with their next run. */

@@ -1,8 +1,7 @@
 /** Reads the project that `skep deploy` deploys, and collects what its user has to know about the inputs and the stack's name. */
 import { relative } from 'node:path'
 import { joinNames } from '#base/list-some.js'
-import { isAtLeast } from '#model/release.js'
-import { inputsSince, type InputNamesJson } from '#model/stacks/stack-inputs.js'
+import type { InputNamesJson } from '#model/stacks/stack-inputs.js'
 import type { StackOriginJson } from '#model/stacks/stack-origin.js'
 import { containersOf } from '../../compose/observed.js'
 import type { Context } from '../../context.js'
@@ -59,20 +58,11 @@ export async function readProjectToDeploy(
     origin,
     target,
     ofInputs: {
-      notes: [...remarks.notes, ...changed, ...describeOlderManager(target, named, file)],
+      notes: [...remarks.notes, ...changed],
       concerns: [...ofOverride, ...remarks.concerns],
     },
     ofName: await reviewStackName(context, { stack, source, origin, named, file, target }),
   }
-}
-
-function describeOlderManager(
-  { version }: Target,
-  { envFiles, profiles }: NamedInputs,
-  { inputs }: StackFile,
-): string[] {
-  if (isAtLeast(version, inputsSince) || !(inputs?.Files.length || envFiles.length + profiles.length > 0)) return []
-  return [`a manager of skep ${version} does not remember files and profiles, so name them in each deployment`]
 }
 
 function decideOverride(

@@ -1,5 +1,5 @@
 import { listSome } from '#base/list-some.js'
-import { describeRevisionMessage } from '#model/monitoring/failure-of-json.js'
+import { describeRevisionMessage } from '#model/engine-api/failures.js'
 import { siteName, type Site } from '#model/monitoring/site.js'
 import type { StackVerdictJson } from '#model/stacks/proof.js'
 import { ExitError } from '../../errors.js'
@@ -10,10 +10,8 @@ import { ExitError } from '../../errors.js'
  */
 export function concludeRehearsal(verdict: StackVerdictJson, before: readonly Site[]): string[] {
   const { Outcome, Proof, Failure, Sites = [] } = verdict
-  if (Outcome === 'completed') {
-    const proved = Proof?.Text ?? 'started; no page was asked for, because the leader has an older release'
-    return ['The rehearsal has worked.', `In the fork, the new version ${proved}.`]
-  }
+  if (Outcome === 'completed' && Proof)
+    return ['The rehearsal has worked.', `In the fork, the new version ${Proof.Text}.`]
   const failing = Sites.filter(({ State }) => State === 'fails')
   const isAsBefore = ({ Service, Address, Detail }: Site): boolean =>
     before.some(

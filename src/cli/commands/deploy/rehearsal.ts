@@ -14,10 +14,9 @@ import { waitUntil } from '../../wait-until.js'
 import { followApplied } from '../../stack/apply.js'
 import { removeWholeStack } from '../../stack/remove.js'
 import { explainFailure, makeFork } from '../../stack/make-fork.js'
-import { listStackServices } from '../../stack/names.js'
 import { MigrationTimes } from './migration-times.js'
 import { concludeRehearsal } from './rehearsal-result.js'
-import { askForVerdict, type Verdict } from './serving.js'
+import type { Verdict } from './serving.js'
 
 const samplePeriodMs = 100
 const swapWaitMs = 60_000
@@ -105,8 +104,8 @@ export class Rehearsal {
     }
     const own = await readOwn()
     if (own?.Proof) return { ...own, Outcome: 'completed' }
-    // A deployment that changes nothing makes no revision, and a leader of 0.5.0 gives no proof.
-    return askForVerdict(context, { stack, isChanged: true }, await listStackServices(context.api, stack, true))
+    // A deployment that changes nothing makes no revision.
+    return context.api.stacks.verdict(stack, { isPatient: true })
   }
 
   private checkInterruption(): void {

@@ -1,8 +1,7 @@
 /** The end of `skep deploy`. It prints the leader's verdict, and says what still keeps visitors from the new version. */
-import { kindOf } from '#base/errors.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { httpLabel } from '#model/http/http-route.js'
-import { describeRevisionMessage } from '#model/monitoring/failure-of-json.js'
+import { describeRevisionMessage } from '#model/engine-api/failures.js'
 import { describeFaultOrigin, type StackVerdictJson } from '#model/stacks/proof.js'
 import type { RevisionJson, StackJson } from '#model/stacks/stack-history.js'
 import { endMaintenanceCommand } from '#model/stacks/stack-maintenance.js'
@@ -14,7 +13,6 @@ import { escapeInLines } from '../../terminal-text.js'
 import { warnOfUnreachableSites } from '../../unreachable-sites.js'
 import { warnOfOpenProblems } from './open-problems.js'
 import { describeSites, explainCertificates } from './sites.js'
-import { judgeForOldLeader } from './without-judge.js'
 
 /** The stack is deployed, but a person has to act before all visitors get it. */
 const waitsCode = 2
@@ -38,9 +36,10 @@ export type Verdict = StackVerdictJson & Pick<RevisionJson, 'FaultOrigin'>
 export async function reportServing(context: Context, serving: Serving): Promise<number> {
   const { api, stdout, stderr } = context
   const { stack } = serving
-  const [services, details] = await Promise.all([listStackServices(api, stack, true), api.stacks.inspect(stack)])
+  const [services, details] = await Promise.all([listStackServices(api, stack), api.stacks.inspect(stack)])
   refuseSuperseded(details, serving.revision)
-  const verdict = findOwnVerdict(details, serving) ?? (await askForVerdict(context, serving, services))
+  const verdict: Verdict =
+    findOwnVerdict(details, serving) ?? (await api.stacks.verdict(stack, { isPatient: serving.isChanged }))
   const { Sites: sites = [], Proof: proof } = verdict
   if (services.some(({ Spec }) => Spec?.Labels?.[httpLabel] !== undefined))
     warnOfProxies(
@@ -83,7 +82,7 @@ export async function reportServing(context: Context, serving: Serving): Promise
   return 0
 }
 
-/** The verdict in the history. A revision has none while it waits at a canary, and none about sites from a leader of 0.5.0. */
+/** The verdict in the history. A revision has none while it waits at a canary. */
 function findOwnVerdict(
   { Revisions: revisions }: StackJson,
   { isOwn, revision, isTakeover }: Serving,
@@ -92,17 +91,6 @@ function findOwnVerdict(
   if (isTakeover && (own?.HasWorked || own?.Sites?.some(({ Cause }) => Cause === 'host'))) return undefined
   if (own?.Outcome === 'failed') return { ...own, Outcome: 'failed' }
   return own?.Proof && { ...own, Outcome: 'completed' }
-}
-
-export function askForVerdict(
-  context: Context,
-  { stack, isChanged }: Pick<Serving, 'stack' | 'isChanged'>,
-  services: readonly SwarmService[],
-): Promise<Verdict> {
-  return context.api.stacks.verdict(stack, { isPatient: isChanged }).catch((thrown: unknown) => {
-    if (kindOf(thrown) !== 'unsupported') throw thrown
-    return judgeForOldLeader(context, stack, services, isChanged)
-  })
 }
 
 const waitsAtCanary = ({ Skep: extension }: SwarmService): boolean => extension?.Canary?.State === 'waiting'

@@ -1,8 +1,6 @@
 /** Inspects the host that `skep deploy` talks to, and offers to create a swarm there. */
 import { errorCodeOf, invalid, kindOf, StatusError } from '#base/errors.js'
 import { DaemonError } from '#client/http.js'
-import { isAtLeast } from '#model/release.js'
-import { defaultsSince } from '#model/stacks/stack-defaults.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
 import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
@@ -14,8 +12,6 @@ export interface Target {
   isInSwarm: boolean
   /** Undefined for a new stack. */
   present?: StackJson | undefined
-  /** The daemon's release. */
-  version: string
 }
 
 /** Throws with the remedy unless the daemon is a manager that can deploy, or is in no swarm at all. */
@@ -26,19 +22,14 @@ export async function inspectTarget({ api, host }: Context, stack: string): Prom
       'unsupported',
       `the daemon at ${host} is not skep, but ${platform?.Name || 'another engine'} ${version}. Choose a skep daemon with -H, or unset DOCKER_HOST. "skep context ls" lists your swarms`,
     )
-  if (!isAtLeast(version, defaultsSince))
-    throw new StatusError(
-      'unsupported',
-      `this command needs skep ${defaultsSince} on all managers, and ${host} runs ${version}. Upgrade them, or use "skep stack deploy" until then`,
-    )
   try {
-    return { isInSwarm: true, version, present: await api.stacks.inspect(stack) }
+    return { isInSwarm: true, present: await api.stacks.inspect(stack) }
   } catch (thrown) {
     // The leader tells a deployer more about a stack that is not theirs.
-    if (kindOf(thrown) === 'notFound' || kindOf(thrown) === 'forbidden') return { isInSwarm: true, version }
+    if (kindOf(thrown) === 'notFound' || kindOf(thrown) === 'forbidden') return { isInSwarm: true }
     if (!(thrown instanceof DaemonError)) throw thrown
     const { Swarm: swarm, Name: name = host } = await api.system.info()
-    if (swarm?.LocalNodeState === 'inactive') return { isInSwarm: false, version }
+    if (swarm?.LocalNodeState === 'inactive') return { isInSwarm: false }
     if (swarm?.LocalNodeState !== 'active' || swarm.ControlAvailable) throw thrown
     const [manager] = swarm.RemoteManagers ?? []
     const where = manager?.Addr ? `, such as ${manager.Addr.replace(/:\d+$/, '')}` : ''

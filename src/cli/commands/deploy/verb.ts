@@ -132,16 +132,15 @@ async function follow(
   { quiet, timeout }: FlagValues<typeof deployFlags>,
 ): Promise<Pick<Serving, 'revision' | 'isOwn' | 'isChanged'>> {
   const open = specs.filter(({ Name: name = '' }) => !settled?.has(name))
-  const newest =
-    applied?.Revision === undefined ? (await context.api.stacks.inspect(stack)).Revisions.at(-1) : undefined
+  const newest = applied.Revision === undefined ? (await context.api.stacks.inspect(stack)).Revisions.at(-1) : undefined
   // An interrupted command has left its revision running, and this one takes over the wait.
-  const followed = applied && newest?.Outcome === 'running' ? { ...applied, Revision: newest.Number } : applied
-  const isOwn = followed?.Revision !== undefined
+  const followed = newest?.Outcome === 'running' ? { ...applied, Revision: newest.Number } : applied
+  const isOwn = followed.Revision !== undefined
   if (open.length === 0 && !isOwn) return { revision: undefined, isOwn, isChanged: false }
   await followApplied(
     context,
     { stack, specs: open, applied: followed },
     { quiet, timeout, acceptsRun: true, folds: true },
   )
-  return { revision: followed?.Revision ?? newest?.Number, isOwn, isChanged: true }
+  return { revision: followed.Revision ?? newest?.Number, isOwn, isChanged: true }
 }

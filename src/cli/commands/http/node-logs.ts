@@ -27,7 +27,7 @@ export async function mergeNodeLogs(
   const limit = limitRequests(context)
   const listNodes = async (): Promise<Member[]> =>
     globals.node === undefined ? await listMembers(context) : [{ id: '', name: globals.node, api, isOwn: true }]
-  // Only admins may connect to other nodes. An older daemon has no other roles.
+  // Only admins may connect to other nodes.
   const isAdmin = await api.users.whoami().then(
     ({ Role }) => Role === 'admin',
     () => true,

@@ -70,11 +70,11 @@ export const scan = verb({
     // Other programs read the list.
     const counts: Partial<Record<Severity, number>> = {}
     for (const { Severity: severity } of shown) counts[severity] = (counts[severity] ?? 0) + 1
-    context.stderr.write(`${summaryOf(found, countsText(counts, gapsOf(found)))}\n`)
+    context.stderr.write(`${summaryOf(found, countsText(counts, found.Unchecked))}\n`)
     if (limit === undefined) return 0
     const least = severities.indexOf(limit as Severity)
     if (shown.some(({ Severity: severity }) => severities.indexOf(severity) >= least)) return foundCode
-    if (gapsOf(found).length === 0 || flags['allow-unchecked']) return 0
+    if (!found.Unchecked || flags['allow-unchecked']) return 0
     throw unavailable(`image ${ref} was not fully checked: use a database that covers it, or --allow-unchecked`)
   },
 })
@@ -122,17 +122,12 @@ async function scanImage(context: Context, ref: string, wanted: string | undefin
   throw internal('the daemon ended the scan without a result')
 }
 
-/** The gaps in a scan. A daemon of 0.1.0 only counts the unchecked packages. */
-function gapsOf({ Unchecked: unchecked, Uncovered: uncovered = 0 }: ImageScan): string[] {
-  return unchecked ?? (uncovered > 0 ? [`${uncovered} packages were not checked`] : [])
-}
-
 function summaryOf(scan: ImageScan, found: string): string {
   const { Distribution: system, Scanner: scanner, Warnings: warnings = [] } = scan
   const where = system === '' ? '' : ` (${system})`
   const database = `${scanner === undefined ? '' : `${scanner} with its `}database of ${scan.Database.ModifiedAt.slice(0, 10)}`
   return [
     `${scan.Packages} packages${where}, vulnerabilities: ${found}; ${database}`,
-    ...[...new Set([...warnings, ...gapsOf(scan)])].map((text) => `WARNING: ${text}`),
+    ...[...new Set([...warnings, ...(scan.Unchecked ?? [])])].map((text) => `WARNING: ${text}`),
   ].join('\n')
 }

@@ -55,7 +55,7 @@ async function traceUrl(context: Context, url: string, format: string): Promise<
   return found.Steps.some(({ Level: level }) => level === 'problem') ? 1 : 0
 }
 
-/** Empty on a worker and on a manager of 0.1.0, which list no routes. */
+/** Empty on a worker, which lists no routes. */
 async function routesText({ api }: Context, serviceId: string): Promise<string> {
   const routes = await api.http.list().catch(() => [])
   const urls = routes.filter(({ ServiceID }) => ServiceID === serviceId).map(({ URL }) => URL)

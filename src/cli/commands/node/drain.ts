@@ -1,5 +1,5 @@
 import { delay } from '#base/clock.js'
-import { kindOf, messageOf } from '#base/errors.js'
+import { errorCodeOf, messageOf } from '#base/errors.js'
 import { describeLeftData, withoutVolumes } from '#model/data/node-data-json.js'
 import {
   describeMove,
@@ -22,7 +22,7 @@ export async function printDrainPlan({ api, stdout }: Context, ref: string): Pro
   const { Moves: moves, Tasks: tasks, Left: left, Warnings: warnings = [] } = await api.volumes.moves.planDrain(id)
   const lines = moves.length > 0 ? moves.map(describePlannedMove) : [`A drain of ${ref} moves no volume.`]
   lines.push(...tasks.filter(({ Outcome }) => Outcome === 'wait' || Outcome === 'stay').map(describePlannedTasks))
-  if (left) lines.push(...describeLeftData(left, ref))
+  lines.push(...describeLeftData(left, ref))
   lines.push(...warnings.map((warning) => `WARNING: ${warning}`))
   stdout.write(escapeInLines(`${lines.join('\n')}\n`))
   return moves.some(isImpossibleMove) || tasks.some(({ Outcome }) => Outcome === 'stay') ? 1 : 0
@@ -34,12 +34,12 @@ export async function warnOfMembers({ api, stderr }: Context, ref: string): Prom
     stderr.write(escapeInLines(`WARNING: ${warning}\n`))
 }
 
-/** The ids of the moves that have ended. Undefined if the daemon is too old to move volumes. */
+/** The ids of the moves that have ended. Undefined for Docker's engine, which moves no volumes. */
 export async function listEndedMoves({ api }: Context): Promise<Set<string> | undefined> {
   try {
     return new Set((await api.volumes.moves.list()).filter(moveHasEnded).map(({ ID }) => ID))
   } catch (thrown) {
-    if (kindOf(thrown) !== 'notFound' && kindOf(thrown) !== 'unsupported') throw thrown
+    if (errorCodeOf(thrown) !== 'no-route') throw thrown
     return undefined
   }
 }
@@ -102,7 +102,7 @@ export async function warnOfRemainingVolumes(
   }
 }
 
-/** Sentences about the data on the node, without the `leaving` volumes. Empty if the daemon is too old to list it. */
+/** Sentences about the data on the node, without the `leaving` volumes. Empty for Docker's engine. */
 export async function listLeftData(
   { api }: Context,
   id: string,
@@ -112,7 +112,7 @@ export async function listLeftData(
   try {
     return describeLeftData(withoutVolumes(await api.nodes.data(id), leaving), ref)
   } catch (thrown) {
-    return kindOf(thrown) === 'notFound' ? [] : [`cannot list the data that stays on ${ref}: ${messageOf(thrown)}`]
+    return errorCodeOf(thrown) === 'no-route' ? [] : [`cannot list the data that stays on ${ref}: ${messageOf(thrown)}`]
   }
 }
 

@@ -4,7 +4,6 @@ import { verb } from '../../command.js'
 import { filterValues, listFlags, printListing, type Listing } from '../../formatter.js'
 import { naturalOrder } from '../../table.js'
 import { withConfiguredFormat } from '../../options/configured.js'
-import { statusCause } from './status-cause.js'
 
 interface Row {
   node: Node
@@ -81,7 +80,7 @@ function managerStatus({ ManagerStatus: status, Spec: spec, Status: own }: Node)
 
 /** The node's message says more: see "node inspect --pretty". */
 function statusRemark(node: Node): string {
-  const [status, cause] = [node.Status, statusCause(node)]
+  const [status, cause] = [node.Status, node.Skep?.Cause]
   if (cause === 'outdated') return ' (outdated)'
   if (status?.State === 'disconnected') return ' (restarting)'
   const ofDisk = Object.entries(diskLabels).find(([kind]) => kind === cause)?.[1]

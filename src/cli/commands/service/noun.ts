@@ -65,7 +65,7 @@ async function printMoves({ api, stderr }: Context, services: readonly SwarmServ
     Spec?.TaskTemplate?.ContainerSpec?.Mounts?.some(({ Type = 'volume' }) => Type === 'volume') === true
   const names = services.filter(hasVolume).map(({ Spec }) => Spec?.Name)
   if (names.length === 0) return
-  // A daemon of 0.1.0 has no moves.
+  // Docker's engine has no moves.
   for (const move of latestMoves(await api.volumes.moves.list().catch(() => [])))
     if ((!moveHasEnded(move) || move.Phase === 'failed') && move.Services.some((name) => names.includes(name)))
       stderr.write(`${describeMove(move)}\n`)

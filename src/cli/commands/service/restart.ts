@@ -25,7 +25,7 @@ export const restart = verb({
   async run({ context, args: [ref = ''], flags }) {
     const { api } = context
     const service = await api.services.inspect(ref)
-    const prepared = await prepareRestart(api, service)
+    const prepared = prepareRestart(service)
     const code = await reviewOnRequest(context, changesOf(prepared), flags)
     if (code !== undefined) return code
     const ofImage = [...warnOfLooseImage(service), ...(await warnOfUnfinishedUpdate(api, service))]

@@ -1,8 +1,8 @@
 import { delay } from '#base/clock.js'
-import { invalid, kindOf, notFound, StatusError } from '#base/errors.js'
+import { invalid, kindOf, notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { goDuration } from '#base/human-duration.js'
-import { buildLogsSince, describeBuildResult, type BuildJson } from '#model/stacks/source-build.js'
+import { describeBuildResult, type BuildJson } from '#model/stacks/source-build.js'
 import { shortCommit } from '#model/stacks/stack-source.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
@@ -33,11 +33,6 @@ export const buildLog = verb({
     if (flags.list && flags.follow) throw invalid('--list and --follow cannot be used together')
     if (flags.format !== undefined && !flags.list) throw invalid('--format needs --list')
     const { Builds: all } = await context.api.stacks.inspectSource(stack)
-    if (!all)
-      throw new StatusError(
-        'unsupported',
-        `this daemon keeps no build logs: upgrade the managers to skep ${buildLogsSince} or later`,
-      )
     const builds = all.filter(({ ID, Commit }) => ID === ref || Commit.startsWith(ref))
     if (flags.list) return printListing(context, builds, buildListing(context.clock.nowMs()), flags)
     const build = builds.at(-1)

@@ -1,7 +1,6 @@
-import { invalid, StatusError } from '#base/errors.js'
+import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { isAtLeast } from '#model/release.js'
-import { lifetimesSince, parseLifetime } from '#model/stacks/stack-lifetime.js'
+import { parseLifetime } from '#model/stacks/stack-lifetime.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { wrongSettingValues } from '#compose/setting-keys.js'
 import { verb } from '../../command.js'
@@ -52,7 +51,7 @@ export const deploy = verb({
     if (named !== undefined) checkStackName(named)
     const resolveImage = resolutions.find((one) => one === flags['resolve-image'])
     if (!resolveImage) throw invalid(`Invalid option ${flags['resolve-image']} for flag --resolve-image`)
-    if (flags.lifetime !== undefined) await checkLifetime(context, flags.lifetime)
+    if (flags.lifetime !== undefined) parseLifetime(flags.lifetime)
     const given = named ?? (await findStackOfFiles(context, pathsOf(flags['compose-file']), flags['env-file']))
     const project = await load(context, flags, true, given)
     const stack = given ?? (project.environment.get('COMPOSE_PROJECT_NAME') || project.name)
@@ -97,13 +96,6 @@ export const config = verb({
     context.stdout.write(text)
   },
 })
-
-/** An older daemon would deploy the stack, and keep it for ever. */
-async function checkLifetime({ api }: Context, text: string): Promise<void> {
-  parseLifetime(text)
-  if (!isAtLeast((await api.system.version()).Version ?? '', lifetimesSince))
-    throw new StatusError('unsupported', `--lifetime needs skep ${lifetimesSince} on all managers: upgrade them first`)
-}
 
 const pathsOf = (files: readonly string[]): string[] => files.flatMap((one) => one.split(','))
 

@@ -5,7 +5,6 @@ import { checkoutVerb, type CheckoutOrder } from '#model/stacks/checkout.js'
 import { findHostKeys } from '#model/stacks/host-keys.js'
 import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
 import type { SourceChangeJson } from '#model/stacks/source-requests.js'
-import { defaultsSince } from '#model/stacks/stack-defaults.js'
 import { exec } from '#sys/exec.js'
 import { readTextFile, readTextStream } from '#sys/read-text.js'
 import { verb } from '../../command.js'
@@ -14,7 +13,6 @@ import { forEachArgument } from '../../each.js'
 import { waitFlags } from '../../progress/wait-flags.js'
 import { tokenFrom } from '../../prompt.js'
 import { askYesNo } from '../../prune.js'
-import { findStack } from '../../stack/defaults.js'
 import { commitVariable } from '../../stack/commit-variable.js'
 import { describeWaitingPlan, reportSync } from '../../stack/source-report.js'
 import { formatSource } from '../../stack/source-view.js'
@@ -78,10 +76,6 @@ export const follow = verb({
     // If this fails for another reason than a new stack, the change fails too.
     const before = address ? await context.api.stacks.inspectSource(stack).catch(() => undefined) : undefined
     const source = await context.api.stacks.follow(stack, change)
-    if (address && !before && !(await findStack(context.api, stack))?.Defaults)
-      context.stderr.write(
-        `WARNING: Stack ${stack} follows without the defaults of "skep deploy", which need skep ${defaultsSince} on all managers\n`,
-      )
     const hasKeyWorked = source.Commit !== '' && source.DeployKey === before?.DeployKey
     if (!address?.isSsh || hasKeyWorked) return reportSync(context, stack, source, flags)
     context.stderr.write(`Add this read-only deploy key to the repository, and run "skep stack sync ${stack}":\n`)

@@ -1,7 +1,6 @@
 import { invalid, notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { joinWords } from '#base/words.js'
-import { amountsToRoot, rootRisk } from '#model/access/root-grants.js'
 import {
   grantFlags,
   grantKinds,
@@ -60,18 +59,13 @@ export const grant = verb({
   },
 })
 
-/** An older daemon sends no warnings. */
-function warningOf({ Kind: kind, Value: value, Warning: warning }: StackGrantJson): string {
-  return warning ?? (amountsToRoot({ kind, value }) ? rootRisk : '')
-}
-
 async function warnOfRisks({ api, stderr }: Context, stack: string, added: readonly GrantJson[]): Promise<void> {
   const flagOf = ({ Kind: kind, Value: value }: GrantJson): string => grantFlags([parseGrant({ kind, value })])
   const given = new Set(added.map(flagOf))
   const risky = (await api.stacks.listGrants()).filter(
-    (row) => row.Stack === stack && warningOf(row) !== '' && given.has(flagOf(row)),
+    (row) => row.Stack === stack && row.Warning && given.has(flagOf(row)),
   )
-  for (const row of risky) stderr.write(`WARNING: ${flagOf(row)} ${escapeControls(warningOf(row))}.\n`)
+  for (const row of risky) stderr.write(`WARNING: ${flagOf(row)} ${escapeControls(row.Warning ?? '')}.\n`)
   if (risky.length > 0)
     stderr.write(`To take that back, run: skep stack revoke ${joinWords([stack])} ${risky.map(flagOf).join(' ')}\n`)
 }
@@ -104,7 +98,7 @@ const listing: Listing<StackGrantJson> = {
     Stack: { header: 'STACK', value: ({ Stack }) => Stack },
     Kind: { header: 'KIND', value: ({ Kind }) => Kind },
     Value: { header: 'VALUE', value: ({ Value }) => Value },
-    Warning: { header: 'WARNING', value: warningOf },
+    Warning: { header: 'WARNING', value: ({ Warning = '' }) => Warning },
   },
   table: ['Stack', 'Kind', 'Value', 'Warning'],
   quiet: 'Value',

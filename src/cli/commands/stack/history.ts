@@ -9,7 +9,7 @@ import {
   withoutStack,
 } from '#model/stacks/revision-text.js'
 import type { RevisionDetailsJson, RevisionJson } from '#model/stacks/stack-history.js'
-import { describeRevisionMessage, failureOfRevisionJson } from '#model/monitoring/failure-of-json.js'
+import { describeRevisionMessage, failureOfVerdictJson } from '#model/engine-api/failures.js'
 import { outputOf } from '#model/monitoring/failure.js'
 import { describeRecheck } from '#model/stacks/recheck.js'
 import { describeSnapshot } from '#model/stacks/revision-snapshot.js'
@@ -79,7 +79,7 @@ function revisionListing(nowMs: number, isWhole: boolean, rows: readonly Revisio
 
 function revisionText(stack: string, revision: RevisionDetailsJson, nowMs: number): string {
   const { CreatedAt: created, Commit: commit, AfterRollback: after } = revision
-  const [message, output] = [describeRevisionMessage(revision), outputOf(failureOfRevisionJson(revision))]
+  const [message, output] = [describeRevisionMessage(revision), outputOf(failureOfVerdictJson(revision))]
   const section = (title: string, lines: string[]): string[] =>
     lines.length === 0 ? [] : ['', `${title}:`, ...lines.map((line) => `  ${line}`)]
   const images = Object.entries(revision.Images).map(([name, image]) => `${withoutStack(stack, name)}: ${image}`)

@@ -8,7 +8,6 @@ import {
   checkPageSize,
   describeVisitors,
   endMaintenanceCommand,
-  maintenanceSince,
   pageBytesMax,
   retryAfterDefaultSeconds,
   type MissingNodeJson,
@@ -56,16 +55,12 @@ export const maintenance = verb({
       const names = escapeControls(listSome(nodes.map(({ NodeName }) => NodeName)))
       context.stderr.write(`WARNING: the change is not in effect on ${names}. ${explanations[cause]}\n`)
     }
-    // After `off`, an old node lacks only the page for routes without tasks.
-    const isInTheWay = ({ Cause }: MissingNodeJson): boolean =>
-      Cause === 'unconfirmed' || (Cause === 'outdated' && state === 'on')
-    return missing.some(isInTheWay) ? 1 : 0
+    return missing.some(({ Cause }) => Cause === 'unconfirmed') ? 1 : 0
   },
 })
 
 const explanations: Record<MissingNodeJson['Cause'], string> = {
   down: 'A node that is down follows when it is back. If its proxy still runs, it serves as before.',
-  outdated: `Maintenance pages and --allow need skep ${maintenanceSince}. During a maintenance, all visitors get a plain 503 there.`,
   'no-proxy': 'The proxy does not run there: "skep http ls" says why.',
   unconfirmed: 'The proxy there has not confirmed it in time. See "skep doctor", and run this command again.',
 }

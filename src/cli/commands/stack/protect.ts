@@ -1,11 +1,7 @@
-import { listSome } from '#base/list-some.js'
-import { protectionSince } from '#model/access/protection.js'
-import { isAtLeast } from '#model/release.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { forEachArgument } from '../../each.js'
 import { naturalOrder } from '../../table.js'
-import { escapeControls } from '../../terminal-text.js'
 import { stackNamesOf } from '../../stack/own-stack/argument.js'
 
 export const protect = verb({
@@ -22,9 +18,7 @@ export const protect = verb({
         context.stdout.write(`${stack}\n`)
       return 0
     }
-    const code = await setProtected(context, args, true)
-    if (code === 0) await warnOfOlderNodes(context)
-    return code
+    return setProtected(context, args, true)
   },
 })
 
@@ -42,15 +36,4 @@ async function setProtected(context: Context, stacks: readonly string[], isProte
     await context.api.stacks.setProtected(stack, isProtected)
     return stack
   })
-}
-
-/** Each node removes its own volumes. */
-async function warnOfOlderNodes({ api, stderr }: Context): Promise<void> {
-  const older = (await api.nodes.list()).flatMap(({ Description: node }) =>
-    isAtLeast(node?.Engine?.EngineVersion ?? '', protectionSince) ? [] : escapeControls(node?.Hostname ?? ''),
-  )
-  if (older.length > 0)
-    stderr.write(
-      `WARNING: volumes on ${listSome(older)} can still be removed there. Upgrade to skep ${protectionSince}.\n`,
-    )
 }

@@ -58,7 +58,7 @@ export const ca = verb({
     )
     const current = await api.swarm.inspect()
     const spec = structuredClone(current.Spec ?? {})
-    applySwarmFlags(spec, { 'cert-expiry': flags['cert-expiry'], 'external-ca': flags['external-ca'] }, given, stderr)
+    applySwarmFlags(spec, { 'cert-expiry': flags['cert-expiry'], 'external-ca': flags['external-ca'] }, given)
     spec.CAConfig = { ...spec.CAConfig, SigningCACert, SigningCAKey }
     // With a certificate that the managers have already, a higher count would make them create a root in its place.
     if (SigningCACert === '') spec.CAConfig.ForceRotate = (spec.CAConfig.ForceRotate ?? 0) + 1

@@ -1,6 +1,5 @@
 import { invalid, messageOf } from '#base/errors.js'
 import { readTextFile } from '#sys/read-text.js'
-import type { OutputStream } from '../../context.js'
 import { csvFields } from '../../options/csv.js'
 
 interface ExternalCa {
@@ -12,20 +11,13 @@ interface ExternalCa {
 }
 
 /** Reads a value of `--external-ca`: `protocol=cfssl,url=URL[,cacert=FILE]`. Other fields are options of the CA. */
-export function parseExternalCa(text: string, stderr: OutputStream): ExternalCa {
+export function parseExternalCa(text: string): ExternalCa {
   const fields = Object.fromEntries(csvFields(text).map(({ key, value = '' }) => [key, value]))
   const { protocol, url, cacert, ...options } = fields
   if (protocol?.toLowerCase() !== 'cfssl') throw invalid(`unrecognized external CA protocol ${protocol ?? ''}`)
   if (!url) throw invalid('the external-ca option needs an url= parameter')
   const ca: ExternalCa = { Protocol: 'cfssl', URL: url, Options: options }
-  if (cacert === undefined) return ca
-  try {
-    return { ...ca, CACert: readPemFile(cacert) }
-  } catch (thrown) {
-    // Earlier releases never read the file, so a script may name one that does not exist.
-    stderr.write(`WARNING: cacert= of the external CA ${url} is ignored: ${messageOf(thrown)}\n`)
-    return ca
-  }
+  return cacert === undefined ? ca : { ...ca, CACert: readPemFile(cacert) }
 }
 
 /** Throws `invalid` for a file that cannot be read, or has no PEM. */

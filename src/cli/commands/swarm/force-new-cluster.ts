@@ -6,7 +6,7 @@ import { escapeInLines } from '../../terminal-text.js'
 /** Names the managers that a forced new cluster drops, and asks on a terminal. A script gets the warning alone. */
 export async function confirmDroppedManagers(context: Context): Promise<void> {
   const { Swarm: swarm } = await context.api.system.info()
-  // An older daemon, or one whose manager cannot start, knows only addresses.
+  // Docker's engine, and a daemon whose manager cannot start, know only addresses.
   const dropped =
     swarm?.Skep?.OtherManagers?.map(({ Hostname, Addr }) => `${Hostname} (${Addr})`) ??
     (swarm?.RemoteManagers ?? []).filter(({ NodeID }) => NodeID !== swarm?.NodeID).map(({ Addr }) => Addr)

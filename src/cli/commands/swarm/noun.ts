@@ -121,7 +121,7 @@ const init = verb({
       if (given.has('force-new-cluster')) refuseBareHost('--force-new-cluster')
       if (given.has('passphrase-file')) throw invalid('--passphrase-file needs --from FILE')
       const spec: SwarmSpec = {}
-      applySwarmFlags(spec, flags, given, context.stderr)
+      applySwarmFlags(spec, flags, given)
       warnOfCronjobZone(context, flags['cronjob-zone'])
       const request: SwarmInitRequest = {
         ListenAddr: flags['listen-addr'],

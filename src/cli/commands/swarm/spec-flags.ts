@@ -1,7 +1,6 @@
 import { invalid } from '#base/errors.js'
 import type { SwarmSpec } from '#model/engine-api/swarm.js'
 import { flag, type FlagValues } from '#base/flags.js'
-import type { OutputStream } from '../../context.js'
 import { applyCronjobFlags, cronjobFlags } from './cronjob-flags.js'
 import { parseExternalCa } from './external-ca.js'
 import { applyHttpFlags, httpFlags } from './http-flags.js'
@@ -37,7 +36,6 @@ export function applySwarmFlags(
   spec: SwarmSpec,
   flags: Partial<FlagValues<typeof swarmSpecFlags>>,
   given: ReadonlySet<string>,
-  stderr: OutputStream,
 ): void {
   applyHttpFlags(spec, flags, given)
   applyCronjobFlags(spec, flags, given)
@@ -58,7 +56,7 @@ export function applySwarmFlags(
   if (flags['dispatcher-heartbeat'] !== undefined) spec.Dispatcher = { HeartbeatPeriod: flags['dispatcher-heartbeat'] }
   if (flags['cert-expiry'] !== undefined) spec.CAConfig = { ...spec.CAConfig, NodeCertExpiry: flags['cert-expiry'] }
   if (flags['external-ca'] && flags['external-ca'].length > 0)
-    spec.CAConfig = { ...spec.CAConfig, ExternalCAs: flags['external-ca'].map((text) => parseExternalCa(text, stderr)) }
+    spec.CAConfig = { ...spec.CAConfig, ExternalCAs: flags['external-ca'].map(parseExternalCa) }
   if (flags['snapshot-interval'] !== undefined)
     spec.Raft = { ...spec.Raft, SnapshotInterval: flags['snapshot-interval'] }
   if (flags['max-snapshots'] !== undefined) spec.Raft = { ...spec.Raft, KeepOldSnapshots: flags['max-snapshots'] }

@@ -73,7 +73,7 @@ export const update = verb({
       const { Spec: current, Version: version } = await api.swarm.inspect()
       before = current
       const spec = structuredClone(current ?? {})
-      applySwarmFlags(spec, flags, given, context.stderr)
+      applySwarmFlags(spec, flags, given)
       await api.swarm.update(version?.Index ?? 0, spec)
     })
     stdout.write('Swarm updated.\n')

@@ -24,7 +24,6 @@ import {
 } from '../../hosts/one-at-a-time.js'
 import { packageFlags, Packages, type ExaminedHost } from '../../hosts/packages.js'
 import { ServiceCheck, serviceCheckFlags, settleTimeoutMs } from '../../hosts/service-check.js'
-import { statusCause } from '../node/status-cause.js'
 import { passphraseFlags, readPassphrase, writeBackup } from './backup.js'
 
 interface Target extends NodeHost, ExaminedHost {
@@ -106,7 +105,7 @@ async function checkSwarm(
   const ready = nodes.filter(({ Status: status }) => status?.State === 'ready')
   for (const node of nodes) {
     const { Message: message = '' } = node.Status ?? {}
-    if (statusCause(node) === 'outdated') faults.add(nameOf(node), message)
+    if (node.Skep?.Cause === 'outdated') faults.add(nameOf(node), message)
     else if (!ready.includes(node))
       faults.add(nameOf(node), 'it is down: start or unlock skepd there, or remove it with "skep node rm"')
     else if (node.ManagerStatus && node.ManagerStatus.Reachability !== 'reachable' && !isTooOld(node))

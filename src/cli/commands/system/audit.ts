@@ -1,8 +1,8 @@
 import { anySignal } from '#base/abort.js'
 import { withTimeout } from '#base/clock.js'
-import { errorCodeOf, invalid, kindOf, StatusError, unavailable } from '#base/errors.js'
+import { invalid, kindOf, StatusError, unavailable } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { auditSince, type AuditEntry, type AuditQuery } from '#model/access/audit-json.js'
+import type { AuditEntry, AuditQuery } from '#model/access/audit-json.js'
 import type { IdentityJson } from '#model/access/issuer-json.js'
 import { limitRequests, listMembers, nodeErrorText, type SwarmMember } from '../../all-nodes.js'
 import { verb } from '../../command.js'
@@ -103,8 +103,7 @@ async function readMember(context: Context, { name, api }: Member, query: AuditQ
     throw new StatusError('exhausted', `it has sent more than ${linesMax} lines: ask for fewer with --since`)
   } catch (thrown) {
     ended.abort()
-    if (errorCodeOf(thrown) !== 'no-route') throw thrown
-    throw new StatusError('unsupported', `node ${name} keeps no audit log: that needs skep ${auditSince} or later`)
+    throw thrown
   }
 }
 

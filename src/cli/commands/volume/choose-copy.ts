@@ -27,7 +27,7 @@ export async function listCopies(context: Context, volume: string, ownPlace?: st
   const { Copies: copies, Unasked: unasked } = await context.api.volumes.copies
     .list(volume)
     .catch((thrown: unknown): VolumeCopies => {
-      // An older daemon lacks the route, and the command itself explains a malformed name.
+      // The command itself explains an unknown or malformed name.
       const isExpected = ['notFound', 'invalid'].includes(kindOf(thrown))
       return { Copies: [], Unasked: isExpected ? [] : [{ Place: 'the daemon', Reason: messageOf(thrown) }] }
     })

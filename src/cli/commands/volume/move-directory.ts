@@ -1,8 +1,6 @@
-import { invalid, notFound } from '#base/errors.js'
+import { notFound } from '#base/errors.js'
 import type { DirectoryPlace } from '#model/data/directory-location.js'
-import { directoryMovesFeature, directoryMovesSince } from '#model/data/directory-move.js'
 import type { VolumeMoveJson } from '#model/data/volume-move-json.js'
-import { isAtLeast } from '#model/release.js'
 import type { Context } from '../../context.js'
 import { errorText, ExitError } from '../../errors.js'
 import { followMoves } from '../../progress/volume-moves.js'
@@ -16,11 +14,6 @@ export async function moveDirectory(
   { detach, quiet }: { detach: boolean; quiet: boolean },
 ): Promise<void> {
   const { api, stdout, stderr } = context
-  const { Version: release = '' } = await api.system.version()
-  if (!isAtLeast(release, directoryMovesSince))
-    throw invalid(
-      `${directoryMovesFeature} needs skep ${directoryMovesSince}, and this daemon has ${release}: upgrade it`,
-    )
   const starting = api.volumes.moves.startFromDirectory(node, directory, volume)
   const cancel = async (): Promise<void> => {
     try {

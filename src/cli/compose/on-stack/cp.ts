@@ -3,17 +3,13 @@ import { posix } from 'node:path'
 import { conflict, invalid } from '#base/errors.js'
 import type { Mount } from '#model/engine-api/container.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { isAtLeast } from '#model/release.js'
 import { fromContainer, toContainer } from '../../commands/container/cp.js'
 import { withPreparedTask } from '../../commands/service/one-off.js'
 import type { Context } from '../../context.js'
-import { escapeControls } from '../../terminal-text.js'
 import type { ProjectContainer } from '../observed.js'
 import { isDryRun } from '../root-flags.js'
 import { serviceOf, type DeployedStack } from './deployed.js'
 import { listStackContainers } from './tasks.js'
-
-const keepsOwnersSince = '0.6.0'
 
 export interface StackCopy {
   key: string
@@ -41,15 +37,8 @@ export async function copyOnStack(context: Context, stack: DeployedStack, copy: 
   if (isUpload && local === '-' && chosen.length > 1)
     throw invalid(`standard input can go to only one replica of ${key}: choose it with --index`)
   if (isDryRun(context)) return
-  if (chosen.length === 0)
-    return withPreparedTask(context, service.ID ?? '', async (taskId) => {
-      await transfer(taskId)
-      if (isUpload && !archive) await warnOfOldNode(context, (await context.api.tasks.inspect(taskId)).NodeID)
-    })
-  for (const { id, node } of isUpload ? chosen : chosen.slice(0, 1)) {
-    await transfer(id)
-    if (isUpload && !archive) await warnOfOldNode(context, node?.id)
-  }
+  if (chosen.length === 0) return withPreparedTask(context, service.ID ?? '', transfer)
+  for (const { id } of isUpload ? chosen : chosen.slice(0, 1)) await transfer(id)
 }
 
 /**
@@ -88,13 +77,4 @@ function findMount({ Spec }: SwarmService, path: string): Mount | undefined {
     .filter(({ Target = '' }) => clean(path).startsWith(clean(Target)))
     .sort((a, b) => (b.Target?.length ?? 0) - (a.Target?.length ?? 0))
   return mount?.Source ? mount : undefined
-}
-
-async function warnOfOldNode({ api, stderr }: Context, nodeId: string | undefined): Promise<void> {
-  const { Hostname: name = '', Engine: engine } =
-    (await api.nodes.inspect(nodeId ?? '').catch(() => undefined))?.Description ?? {}
-  if (!isAtLeast(engine?.EngineVersion ?? '', keepsOwnersSince))
-    stderr.write(
-      `WARNING: the files have not kept their owners, because ${escapeControls(name)} needs skep ${keepsOwnersSince} for that\n`,
-    )
 }

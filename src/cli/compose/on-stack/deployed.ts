@@ -86,7 +86,7 @@ async function listStacks(context: Context, name: string, mayNotKnow: boolean): 
   }
 }
 
-/** An older daemon lacks the route, or the user's role or an authorization plugin hides the answer. */
+/** Docker's engine lacks the route, or the user's role or an authorization plugin hides the answer. */
 function noneIfRefused(thrown: unknown): never[] {
   if (['notFound', 'unsupported', 'forbidden'].includes(kindOf(thrown))) return []
   throw thrown

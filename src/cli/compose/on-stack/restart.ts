@@ -109,7 +109,7 @@ export async function restartInWaves(context: Context, waves: readonly (readonly
 
 async function submit({ api, stderr }: Context, { ID: id = '' }: SwarmService): Promise<FollowedChange> {
   const service = await api.services.inspect(id)
-  const { warnings, rollout } = await submitUpdate(api, await prepareRestart(api, service))
+  const { warnings, rollout } = await submitUpdate(api, prepareRestart(service))
   for (const warning of warnings) stderr.write(`${warning}\n`)
   return { ref: nameOf(service), rollout }
 }

@@ -101,7 +101,7 @@ async function runTask(stack: DeployedStack, request: RunRequest): Promise<numbe
     Detach: flags.detach,
     // Otherwise the command is the only writer, and a start waits for its end.
     ShareVolumes: !stack.isWhole || active.some(([, other]) => sharesData(service, other)),
-    // Managers of 0.5.0 run a command that needs none of them.
+    // With `Overrides`, even empty ones, a missing command means the service's own.
     ...((command.length === 0 || Object.keys(overrides).length > 0) && { Overrides: overrides }),
   })
 }

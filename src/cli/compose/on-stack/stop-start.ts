@@ -4,7 +4,7 @@ import { prepareRestart } from '#client/service-images.js'
 import { autoscaleOfSpec, submitUpdate } from '#client/service-updates.js'
 import { defaults } from '#model/defaults.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { describeRevisionMessage } from '#model/monitoring/failure-of-json.js'
+import { describeRevisionMessage } from '#model/engine-api/failures.js'
 import { shortName } from '#model/stacks/stack.js'
 import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
@@ -124,7 +124,7 @@ export async function startServices(
     return
   }
   await api.stacks.switchServices(stack.name, 'start', { Services: before.map(nameOf) })
-  for (const { ID = '' } of again) await submitUpdate(api, await prepareRestart(api, await api.services.inspect(ID)))
+  for (const { ID = '' } of again) await submitUpdate(api, prepareRestart(await api.services.inspect(ID)))
   const after = await listStackServices(api, stack.name)
   const changes = before.flatMap((old) => {
     const rollout = lastRolloutOf(after.find(({ ID }) => ID === old.ID))

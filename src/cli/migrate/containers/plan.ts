@@ -12,7 +12,6 @@ import { movedSuffix, unitOfContainer } from '#model/hosts/moved-containers.js'
 import { labelOf } from '../../compose/names.js'
 import type { Host, Swarms } from '../hosts.js'
 import { findImage } from '../images.js'
-import { readHostJournal } from '../journal.js'
 import type { Plan } from '../plan.js'
 import { findOverlap } from '../requests.js'
 import type { Survey } from '../survey.js'
@@ -81,8 +80,6 @@ export async function planContainers(
 ): Promise<void> {
   const containers = plan.containers.filter((one) => one.host === host)
   if (containers.length === 0) return
-  // An older skepd could neither name the images' ids nor replace the socket.
-  await readHostJournal(host)
   const inSkep = await host.skep.containers.list({ all: true })
   for (const one of containers) {
     const { Mounts: mounts = [], HostConfig: config } = one.details

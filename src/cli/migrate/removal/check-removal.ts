@@ -17,8 +17,6 @@ interface RemovalOptions {
   dockerRoot: string | undefined
 }
 
-const jobsNotExamined = 'Its cron jobs and timers were not examined, because its skepd is too old. Upgrade it.'
-
 /** Examines all nodes of skep's swarm, or the one host of a daemon that manages none. Changes nothing. */
 export async function checkRemoval(
   context: Context,
@@ -56,7 +54,7 @@ export async function checkRemoval(
   for (const { survey, verdict } of hosts) {
     if (!survey) continue
     verdict.breaks.push(...listUnfinished(survey.entries), ...survey.facts.Breaks)
-    const { Breaks = [], Unknown = [jobsNotExamined] } = survey.facts.Jobs ?? {}
+    const { Breaks, Unknown } = survey.facts.Jobs
     verdict.breaks.push(...Breaks)
     verdict.unknown.push(...Unknown)
     verdict.note.push(...survey.facts.Notes)

@@ -1,5 +1,5 @@
 import { withTimeout, type Clock } from '#base/clock.js'
-import { kindOf, StatusError, unavailable } from '#base/errors.js'
+import { unavailable } from '#base/errors.js'
 import type { ImageSummary } from '#model/engine-api/image.js'
 import type { Network } from '#model/engine-api/network.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
@@ -35,9 +35,7 @@ export interface HostSurvey {
 
 /** Never starts a stopped dockerd. `dockerRoot` counts only while it is stopped. Throws if the host does not answer. */
 export async function surveyHost(clock: Clock, host: Member, dockerRoot: string | undefined): Promise<HostSurvey> {
-  const contents = await inTime(clock, host.skep.system.readDocker(host.socket)).catch((thrown: unknown) => {
-    throw kindOf(thrown) === 'notFound' ? new StatusError('unsupported', 'its skepd is too old: upgrade it') : thrown
-  })
+  const contents = await inTime(clock, host.skep.system.readDocker(host.socket))
   const docker = contents.State === 'running' ? await inTime(clock, surveyEngine(host.docker)) : undefined
   const DockerRoot = docker?.info.DockerRootDir ?? dockerRoot
   const asked = host.run({

@@ -7,7 +7,7 @@ import { describeFile } from '../defaults.js'
 import { withinLimit } from '../inputs/describe.js'
 import type { StackFile } from '../load.js'
 import { prepareStack, type ImageOptions, type PreparedStack } from '../prepare.js'
-import { showsPlan, type ReviewOptions } from '../review.js'
+import type { ReviewOptions } from '../review.js'
 import { findProject } from '../takeover/project.js'
 import { Takeover } from '../takeover/take-over.js'
 import { findLeftNetworks } from './left-networks.js'
@@ -19,7 +19,7 @@ export interface PlannedDeployment {
 }
 
 export interface DeployOptions
-  extends Omit<ImageOptions, 'needsApproval' | 'isUnattended' | 'findProject' | 'hasDefaults' | 'isCopy' | 'mayAsk'>,
+  extends Omit<ImageOptions, 'isUnattended' | 'findProject' | 'hasDefaults' | 'isCopy' | 'mayAsk'>,
     ReviewOptions {
   prune: boolean
   /** Gives the stack the defaults of `skep deploy`. */
@@ -56,11 +56,6 @@ export interface Deployment extends DeploymentInput {
   changes: Changes
 }
 
-/** Whether the command may end at its plan. */
-export function needsApproval({ context, options }: DeploymentInput): boolean {
-  return showsPlan(context, options) || options.ifPlan !== undefined
-}
-
 export async function prepareDeployment(input: DeploymentInput): Promise<Deployment> {
   const { context, stack, file, options, builds } = input
   const prepared = await prepareStack(context, stack, file, imageOptionsOf(input), builds)
@@ -77,7 +72,6 @@ function imageOptionsOf(input: DeploymentInput): ImageOptions {
   const mayTakeOver = options.takeover && options.lifetime === undefined
   return {
     ...options,
-    needsApproval: needsApproval(input),
     isUnattended,
     mayAsk: !isUnattended && !options.yes && !options.plan && options.ifPlan === undefined,
     ...(mayTakeOver && { findProject: () => findProject(context.api, stack, file) }),

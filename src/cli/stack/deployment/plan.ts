@@ -7,22 +7,15 @@ import { escapeInLines } from '../../terminal-text.js'
 import { describeUnreadPasswords } from '../first-start-passwords.js'
 import { scopedName } from '../names.js'
 import type { PreparedStack } from '../prepare.js'
-import { approvePlan, makePlanIfSupported, printPlan, showsPlan, type PlanScope } from '../review.js'
+import { approvePlan, printPlan, showsPlan, type PlanScope } from '../review.js'
 import { withKeptTagsNote } from '../settle-images.js'
-import { needsApproval, type Deployment } from './deployment.js'
+import type { Deployment } from './deployment.js'
 import { withoutLeftNetworks } from './left-networks.js'
 
-/** The plan is absent if none was needed, or if the daemon makes none. */
+/** The plan is absent if none was needed. */
 export interface Review {
   isApproved: boolean
   plan: ChangePlanJson | undefined
-}
-
-/** A daemon of 0.4.0 has one tag for the builds of all plans, so those that `--if-plan` finds may be another plan's. */
-export async function hasBuildsOfOtherPlan(deployment: Deployment): Promise<boolean> {
-  const { context, options, builds } = deployment
-  if (builds.sharedNames.length === 0 || options.build) return false
-  return (await context.api.plans.make(changesToPlan(deployment))).Id !== options.ifPlan
 }
 
 /** All of `--plan`. Returns the exit code. */
@@ -41,7 +34,7 @@ export async function reviewIfNeeded(deployment: Deployment): Promise<Review> {
   const { context, options, builds, takeover, prepared } = deployment
   const isNeeded =
     showsPlan(context, options) ||
-    (needsApproval(deployment) && builds.awaitApproval) ||
+    (options.ifPlan !== undefined && builds.awaitApproval) ||
     takeover !== undefined ||
     prepared.paths.needsPlan ||
     (options.hasDefaults && mayLeaveData(prepared))
@@ -49,11 +42,10 @@ export async function reviewIfNeeded(deployment: Deployment): Promise<Review> {
 }
 
 /** Throws as `approvePlan` does. */
-export async function review(deployment: Deployment): Promise<Review> {
+async function review(deployment: Deployment): Promise<Review> {
   const { context, options } = deployment
-  const made = await makePlanIfSupported(context, changesToPlan(deployment), options)
-  const plan = made && amendPlan(deployment, made)
-  return { isApproved: !plan || (await approvePlan(context, plan, options, scopeOf(deployment))), plan }
+  const plan = amendPlan(deployment, await context.api.plans.make(changesToPlan(deployment)))
+  return { isApproved: await approvePlan(context, plan, options, scopeOf(deployment)), plan }
 }
 
 /** A plan that was shown has these notes already. */
@@ -73,14 +65,8 @@ export async function rehearseIfAsked(
   return options.rehearse({ changes, isTakeover: takeover !== undefined })
 }
 
-function changesToPlan({ options, builds: { sharedNames }, prepared, takeover, changes }: Deployment): Changes {
-  return {
-    ...(takeover?.toPlan(changes) ?? changes),
-    ...prepared.paths.toPlan(),
-    // Older managers plan the removal of a service only if it is named.
-    RemovedServices: options.prune ? prepared.leftOut : [],
-    ...(sharedNames.length > 0 && { PlannedImages: sharedNames }),
-  }
+function changesToPlan({ prepared, takeover, changes }: Deployment): Changes {
+  return { ...(takeover?.toPlan(changes) ?? changes), ...prepared.paths.toPlan() }
 }
 
 /** Adds to the managers' plan what only the command knows. */

@@ -1,5 +1,5 @@
 /** The steps of a deployment that change the stack. */
-import { conflict, kindOf } from '#base/errors.js'
+import { conflict } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
 import { hasPinnedImage } from '#client/service-images.js'
 import type { AppliedChangesJson, ChangePlanJson } from '#model/stacks/change-plan.js'
@@ -7,11 +7,9 @@ import type { Context } from '../../context.js'
 import { applyChanges, printChanges, type Deployed } from '../apply.js'
 import { findStack } from '../defaults.js'
 import { ofStack } from '../names.js'
-import { deployOneByOne } from '../one-by-one/deploy.js'
 import type { PreparedStack } from '../prepare.js'
 import { findSettled } from '../settled-services.js'
 import type { Deployment } from './deployment.js'
-import { review } from './plan.js'
 
 /** Gives the builds their names. A copy runs its builds by their ids, because their names are the original's. */
 export async function approveBuilds({ context, stack, options, builds }: Deployment): Promise<void> {
@@ -20,8 +18,8 @@ export async function approveBuilds({ context, stack, options, builds }: Deploym
 }
 
 /**
- * Sends the changes in the way that the stack and the daemon allow. `filled` names the volumes that have got their first
- * data. Returns what to wait for, or the exit code if nothing is left to wait for.
+ * Has the managers apply the changes. `filled` names the volumes that have got their first data. Returns what to wait
+ * for, or the exit code if nothing is left to wait for.
  */
 export async function sendChanges(
   deployment: Deployment,
@@ -42,25 +40,7 @@ export async function sendChanges(
     return 0
   }
   for (const name of leftNetworks) await context.api.networks.remove(name)
-  const applied = await applyIfSupported(deployment, request, plan)
-  return applied ? reportApplied(deployment, applied) : sendOneByOne(deployment, plan)
-}
-
-/** Undefined if the daemon is too old to apply changes, or an authorization plugin denies the route. */
-async function applyIfSupported(
-  { context, options, prepared }: Deployment,
-  request: Changes,
-  plan: ChangePlanJson | undefined,
-): Promise<AppliedChangesJson | undefined> {
-  // Requests for single objects cannot carry a lifetime, or turn on the defaults.
-  const needsApply =
-    options.decide !== undefined || options.lifetime !== undefined || options.defaults || prepared.paths.needsPlan
-  try {
-    return await applyChanges(context, request, plan, options)
-  } catch (thrown) {
-    if (!needsApply && (kindOf(thrown) === 'unsupported' || kindOf(thrown) === 'forbidden')) return undefined
-    throw thrown
-  }
+  return reportApplied(deployment, await applyChanges(context, request, plan, options))
 }
 
 async function reportApplied(
@@ -75,15 +55,6 @@ async function reportApplied(
   const listServices = () => context.api.services.list({ filters: ofStack(stack) })
   const settled = await findSettled(before, applied, listServices)
   return { stack, specs: prepared.targets.map(({ spec }) => spec), applied, settled }
-}
-
-/** A failure would leave the stack half changed, so a plan checks all changes first. */
-async function sendOneByOne(deployment: Deployment, shown: ChangePlanJson | undefined): Promise<Deployed | number> {
-  const { context, stack, options, prepared } = deployment
-  const { isApproved, plan } = shown ? { isApproved: true, plan: shown } : await review(deployment)
-  if (!isApproved) return 1
-  const rollouts = await deployOneByOne(context, prepared, options.prune, plan)
-  return { stack, specs: prepared.targets.map(({ spec }) => spec), rollouts }
 }
 
 /** A fork may expire during a long build. A new stack of its name would have the original's settings, and no seal. */

@@ -190,7 +190,7 @@ function reviewLostOverride(
   return { notes: [], concerns: [concern] }
 }
 
-/** A stack of 0.5.0 remembers no values, and neither does one that another client or a followed commit has deployed. */
+/** For a stack that remembers no values, as after a deployment by another client or of a followed commit. */
 async function listUnsetConcerns(
   { api }: Context,
   { stack, present }: ProjectRequest,

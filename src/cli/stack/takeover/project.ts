@@ -31,7 +31,7 @@ export async function findProject(api: EngineApi, name: string, file: StackFile)
   const all = (await containersOf(api, name, { oneOff: true }).catch(unlessRefused)) ?? []
   const containers = all.filter(({ oneOff, service }) => !oneOff && Object.hasOwn(file.services, service))
   if (containers.length === 0 || (await api.services.list({ filters: ofStack(name) })).length > 0) return undefined
-  // This route has the same release and role as those of a takeover, and changes nothing.
+  // This route has the same role as those of a takeover, and changes nothing.
   if (!(await api.system.readDocker().catch(unlessRefused))) return undefined
   const [{ Swarm: swarm }, networks, running] = await Promise.all([
     api.system.info(),
@@ -74,6 +74,6 @@ export function proxiesOf({ neighbours }: ReplacedProject): ContainerSummary[] {
 }
 
 function unlessRefused(thrown: unknown): undefined {
-  if (kindOf(thrown) === 'forbidden' || kindOf(thrown) === 'notFound') return undefined
+  if (kindOf(thrown) === 'forbidden' || kindOf(thrown) === 'unsupported') return undefined
   throw thrown
 }

@@ -1,8 +1,6 @@
 import { delay, type Clock } from '#base/clock.js'
-import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { invalid, kindOf } from '#base/errors.js'
 import { signInBytesMax, signInPath, type SignedInJson, type SignInJson } from '#model/access/issuer-json.js'
-import { issuersSince } from '#model/access/issuer.js'
-import { isOldUnknownKey } from '#model/monitoring/stored-text.js'
 import { complete, count, text } from '#model/schema/json-check.js'
 import type { NewKey } from './new-key.js'
 
@@ -35,12 +33,6 @@ export async function exchangeToken(
 }
 
 /** Without a body, it asks where people sign in. */
-export async function askSignIn(key: NewKey, body?: SignInJson): Promise<unknown> {
-  try {
-    return await key.ask(body ? 'POST' : 'GET', signInPath, body)
-  } catch (thrown) {
-    // Older managers give this answer to all but an invitation.
-    if (!isOldUnknownKey(messageOf(thrown))) throw thrown
-    throw new StatusError('unsupported', `signing in needs skep ${issuersSince} or later: upgrade the managers`)
-  }
+export function askSignIn(key: NewKey, body?: SignInJson): Promise<unknown> {
+  return key.ask(body ? 'POST' : 'GET', signInPath, body)
 }

@@ -33,7 +33,7 @@ export function formatCommand(node: Node, all: Iterable<Node>, availability: 'ac
 export function describeDrain({ Moves, Tasks, Left, Warnings = [] }: DrainPlanJson): Step[] {
   const steps = [
     ...Warnings.map((text): Step => ({ tone: 'warning', text })),
-    ...(Left ? describeLeftData(Left, 'the node') : []).map((text): Step => ({ tone: 'warning', text })),
+    ...describeLeftData(Left, 'the node').map((text): Step => ({ tone: 'warning', text })),
     ...Moves.map((move): Step => ({ tone: isImpossibleMove(move) ? 'bad' : 'busy', text: describePlannedMove(move) })),
     ...Tasks.map(
       (tasks): Step => ({

@@ -1,8 +1,6 @@
 import { useState } from 'preact/hooks'
 import { isPassingCause } from '#model/monitoring/host-loss.js'
-import { sitesSince } from '#model/monitoring/site.js'
 import type { StatusReport } from '#model/monitoring/status-report.js'
-import { isAtLeast } from '#model/release.js'
 import { useCall, type CallState } from '../live/hooks.js'
 import { containers, findings, host, services } from '../live/state.js'
 
@@ -13,11 +11,10 @@ const unsettledEveryMs = 5_000
 /** Loads the report of `skep status` without doctor's findings, which the page has live. */
 export function useStatus(stack?: string, isNeedless = false): CallState<StatusReport> {
   const [everyMs, setEveryMs] = useState(settledEveryMs)
-  const skip = !isAtLeast(host.value?.version ?? '', sitesSince)
   const version = [host.value?.isManager, services.value.size, containers.value.length, findings.value.length].join()
-  const state = useCall('state.status', stack, { everyMs, version, skip: skip || isNeedless })
+  const state = useCall('state.status', stack, { everyMs, version, skip: isNeedless })
   setEveryMs(state.value?.Stacks.some(isUnsettled) ? unsettledEveryMs : settledEveryMs)
-  return skip && !isNeedless ? { error: `Sites, versions and copies need skep ${sitesSince} on this host.` } : state
+  return state
 }
 
 const isUnsettled = ({ Sites, Versions, Backup, HostLosses = [] }: StatusReport['Stacks'][number]): boolean =>

@@ -1,5 +1,5 @@
 import { describeFailure } from '#model/monitoring/failure-text.js'
-import { failureOfTaskJson } from '#model/monitoring/failure-of-json.js'
+import { failureOfTaskJson } from '#model/engine-api/failures.js'
 import { computed } from '@preact/signals'
 import type { VNode } from 'preact'
 import { nowMs, Time } from '../components/time.js'

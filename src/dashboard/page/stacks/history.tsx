@@ -8,7 +8,7 @@ import {
   withoutStack,
 } from '#model/stacks/revision-text.js'
 import type { RevisionJson, RevisionOutcome } from '#model/stacks/stack-history.js'
-import { describeRevisionMessage, failureOfRevisionJson } from '#model/monitoring/failure-of-json.js'
+import { describeRevisionMessage, failureOfVerdictJson } from '#model/engine-api/failures.js'
 import type { Tone } from '#model/monitoring/health.js'
 import { outputOf } from '#model/monitoring/failure.js'
 import { describeRecheck } from '#model/stacks/recheck.js'
@@ -79,7 +79,7 @@ export function Revision({ stack, revision, children }: RevisionProps): VNode {
     Rollback: revision.AfterRollback && describeRecheck('rollback', stack, revision.AfterRollback),
     'Not rolled back': revision.WhyNotRolledBack,
     Snapshot: details?.Snapshot && describeSnapshot(stack, details.Number, details.Snapshot),
-    Output: outputOf(failureOfRevisionJson(revision)),
+    Output: outputOf(failureOfVerdictJson(revision)),
     Changes: listLines(details ? describeChanges(stack, details) : []),
     Images: listLines(images.map(([name, image]) => `${withoutStack(stack, name)}: ${formatImage(image)}`)),
   }

@@ -82,7 +82,7 @@ async function prepareUpdate(
     case 'rollback':
       return { service, spec: 'previous' }
     case 'restart':
-      return prepareRestart(deps.api, service)
+      return prepareRestart(service)
     case 'image': {
       const unpinned = await setImage(deps, spec, current, { image: action.image, resolves: true })
       return { service, spec, unpinned, ...(await sentAuth(deps, spec, action.sendsCredentials)) }

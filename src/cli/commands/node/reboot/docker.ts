@@ -1,5 +1,4 @@
 /** Describes how a reboot affects a Docker engine beside skep, and checks that Docker has recovered. */
-import { kindOf } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import {
   isRunning,
@@ -9,17 +8,8 @@ import {
   type DockerContents,
 } from '#model/hosts/docker-contents.js'
 import { serviceNameLabel } from '#model/hosts/migration.js'
-import type { NodeHost } from '../../../hosts/node-hosts.js'
 
 const namedMax = 10
-
-/** Undefined if the host's skepd is too old to tell. */
-export function readDocker({ host }: NodeHost): Promise<DockerContents | undefined> {
-  return host.api.system.readDocker().catch((thrown: unknown) => {
-    if (kindOf(thrown) !== 'notFound') throw thrown
-    return undefined
-  })
-}
 
 /** Sentences about what stops with the host. */
 export function describeDocker({ State: state, Containers: containers, Swarm: swarm }: DockerContents): string[] {

@@ -8,7 +8,7 @@ import { errorText } from '../../../errors.js'
 import { nameOf, type NodeHost } from '../../../hosts/node-hosts.js'
 import { ensureUnlocked, keepsQuorumWithout, report, waitForHost, type Round } from '../../../hosts/one-at-a-time.js'
 import { describeHostWait, type ServiceCheck } from '../../../hosts/service-check.js'
-import { describeDocker, listDockerObstacles, readDocker } from './docker.js'
+import { describeDocker, listDockerObstacles } from './docker.js'
 import { listUnfinishedWork, moveReplicas, moveVolumes, reportRemainingTasks } from './evacuate.js'
 import { beginTurn, cancelTurn, changeNode, hasTurn, markOf, readBootTimeMs, setSilences } from './marks.js'
 
@@ -138,7 +138,7 @@ export class RebootRound implements Round<HostToReboot> {
       ...(await this.services.listRebootWaits(api, id)).map(describeHostWait),
     ])
     await reportRemainingTasks(context, target)
-    const docker = await readDocker(target)
+    const docker = await target.host.api.system.readDocker()
     if (docker?.State === 'running') this.inDocker.set(id, docker)
     for (const sentence of docker ? describeDocker(docker) : []) report(context, name, sentence)
     if (!keepsQuorum) report(context, name, 'the swarm has no quorum until it is back. Other hosts keep their tasks')

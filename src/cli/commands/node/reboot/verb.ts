@@ -5,7 +5,6 @@ import { findLoginError } from '#client/config/contexts/login-error.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import { TaskMoveDecision } from '#model/services/rebalance.js'
 import { rebootGraceMs } from '#model/hosts/reboot.js'
-import { firstRelease, isAtLeast, oldestRelease } from '#model/release.js'
 import { verb } from '../../../command.js'
 import type { Context } from '../../../context.js'
 import { Faults } from '../../../hosts/faults.js'
@@ -80,9 +79,7 @@ async function planReboots(
 
   const nodes = await api.nodes.list()
   for (const node of nodes) {
-    const [name, version] = [nameOf(node), node.Description?.Engine?.EngineVersion ?? firstRelease]
-    if ((isChosen(node) || node.ManagerStatus) && !isAtLeast(version, oldestRelease))
-      faults.add(name, `it runs skep ${version}: upgrade it first`)
+    const name = nameOf(node)
     if (!isChosen(node) && hasTurn(node)) faults.add(name, 'its reboot has not ended: wait for it, or name it too')
     // A manager that has just rebooted may not count yet. Each host's turn checks the quorum again.
     if (isChosen(node) && interruptedAtMs === undefined)
