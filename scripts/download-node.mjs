@@ -1,7 +1,7 @@
 // The npm registry has the programs of Node.js as packages.
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 
@@ -62,9 +62,12 @@ function extract(archive, directory, modes) {
     const [name = ''] = data.toString('latin1', header, header + 100).split('\0')
     const size = Number.parseInt(data.toString('latin1', header + 124, header + 136), 8)
     const start = header + blockBytes
-    if (Object.hasOwn(modes, name)) {
+    const mode = Object.hasOwn(modes, name) ? modes[name] : undefined
+    if (mode !== undefined) {
       mkdirSync(dirname(join(directory, name)), { recursive: true })
-      writeFileSync(join(directory, name), data.subarray(start, start + size), { mode: modes[name] })
+      writeFileSync(join(directory, name), data.subarray(start, start + size))
+      // Whatever the umask is, because skepd also runs its Node.js as another user.
+      chmodSync(join(directory, name), mode)
     }
     header = start + Math.ceil(size / blockBytes) * blockBytes
   }

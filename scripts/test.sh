@@ -3,6 +3,8 @@
 set -uo pipefail
 export INIT_CWD=${INIT_CWD:-$PWD}
 cd "$(dirname "$0")/.."
+# Servers that drop their privileges read the files that tests write.
+umask 022
 needs=(--test)
 case " $* " in *' all '* | *' gate '* | *' long '* | *' haproxy-'* | *' lowest-versions '* | *[\ /]e2e[\ /]*) needs+=(--long) ;; esac
 case " $* " in *[\ /]host[\ /]* | *[\ /]arm64[\ /]*) needs+=(--host) ;; esac

@@ -1,9 +1,10 @@
 /** The steps of docs/tutorial.md. A visitor outside of the swarm checks what they claim. */
-import { cpSync, writeFileSync } from 'node:fs'
+import { chmodSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findHaproxy } from '#agent/http/proxy-program.js'
 import type { Lab } from '#test/lab/lab.js'
 import { repositoryRoot } from '#test/lab/lab-paths.js'
+import { copyForAllUsers } from '#test/lab/public-copy.js'
 import { eventually } from '#test/support/eventually.js'
 import { demoImages } from '#test/support/images/application-images.js'
 import { busyboxArchive } from '#test/support/images/busybox-image.js'
@@ -25,7 +26,9 @@ export async function runTutorialSteps(lab: Lab): Promise<void> {
   await findHaproxy(process.env)
   const [h1, h2] = [lab.host(1), lab.host(2)]
   const paths = { home: lab.folder, directory: join(lab.folder, 'shop') }
-  cpSync(join(repositoryRoot, 'examples/shop'), paths.directory, { recursive: true })
+  copyForAllUsers(join(repositoryRoot, 'examples/shop'), paths.directory)
+  // The user may have put real passwords into the shop's .env.
+  chmodSync(paths.directory, 0o700)
   const shell = new Shell(h1, paths)
 
   showHeading('1/6  Start a swarm on one host')

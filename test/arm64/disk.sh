@@ -4,6 +4,7 @@
 #   test/arm64/disk.sh FOLDER       writes FOLDER/{disk.img,vmlinuz,initrd,key,busybox,busybox-armhf}
 # Needs mmdebstrap, e2fsprogs, kmod, xz, busybox and ssh-keygen.
 set -euo pipefail
+umask 022
 
 folder=$(mkdir -p "$1" && realpath "$1")
 here=$(dirname "$(realpath "$0")")
@@ -32,7 +33,7 @@ record_packages() {
 }
 
 configure() {
-  cp -r "$here/files/." "$tree/"
+  cp -r --no-preserve=mode "$here/files/." "$tree/"
   cp "$here/../host/files/etc/hosts" "$tree/etc/"
   for name in passwd group; do cp "$tree/usr/share/base-passwd/$name.master" "$tree/etc/$name"; done
   echo 'sshd:*:100:65534::/run/sshd:/usr/sbin/nologin' >>"$tree/etc/passwd"

@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import type { ContainerInspectResponse, ContainerSummary } from '#model/engine-api/container.js'
@@ -7,6 +7,7 @@ import { environment } from '../lab/lab-host.js'
 import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
 import { eventually } from '../support/eventually.js'
 import { LabClient } from '../support/http/lab-client.js'
+import { copyForAllUsers } from '../lab/public-copy.js'
 import { shopImages } from '../support/images/application-images.js'
 import { startMirror } from '../support/images/public-images.js'
 import { uploadImage } from '../support/registries/upload-image.js'
@@ -41,7 +42,7 @@ export class DeployedShop {
     private readonly command: readonly string[],
   ) {
     this.directory = join(engine.host.folder, 'shop')
-    cpSync(join(repositoryRoot, 'examples/shop'), this.directory, { recursive: true })
+    copyForAllUsers(join(repositoryRoot, 'examples/shop'), this.directory)
     // The visitor comes from another machine.
     const file = join(this.directory, 'compose.yml')
     writeFileSync(file, readFileSync(file, 'utf8').replace('127.0.0.1:8000', '8000'))

@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { must } from '#base/assert.js'
@@ -8,6 +8,7 @@ import { allWell, leaderOf, powerCut } from '../lab/faults.js'
 import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
+import { copyForAllUsers } from '../lab/public-copy.js'
 import { joinSwarm } from '../lab/swarm.js'
 import { eventually } from '../support/eventually.js'
 import { mirrorFlags } from '../support/images/public-images.js'
@@ -74,7 +75,7 @@ async function startShop(lab: Lab): Promise<void> {
   await fillMirror(lab)
   await Promise.all(lab.hosts.map((host) => startDaemon(lab, host)))
   const directory = join(first.folder, 'shop')
-  cpSync(join(repositoryRoot, 'examples/shop'), directory, { recursive: true })
+  copyForAllUsers(join(repositoryRoot, 'examples/shop'), directory)
   const file = join(directory, 'compose.yml')
   writeFileSync(file, `x-failover: true\n${readFileSync(file, 'utf8').replace('127.0.0.1:8000', '8000')}`)
   await first.skep('swarm', 'init')

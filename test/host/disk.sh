@@ -4,6 +4,7 @@
 #   test/host/disk.sh FOLDER       writes FOLDER/{disk.img,vmlinuz,initrd,key}
 # Needs mmdebstrap, e2fsprogs and ssh-keygen.
 set -euo pipefail
+umask 022
 
 folder=$(mkdir -p "$1" && realpath "$1")
 here=$(dirname "$(realpath "$0")")
@@ -30,7 +31,7 @@ before_packages() { # $1: the root of the new system
 }
 
 after_packages() {
-  cp -r "$here/files/." "$1/"
+  cp -r --no-preserve=mode "$here/files/." "$1/"
   install -D -m 600 "$folder/key.pub" "$1/root/.ssh/authorized_keys"
   chmod 700 "$1/root" "$1/root/.ssh"
   ln -sf ../run/systemd/resolve/stub-resolv.conf "$1/etc/resolv.conf"

@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, rmSync, writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execOk } from '#sys/exec.js'
 import { environment } from '../lab/lab-host.js'
 import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
+import { copyForAllUsers } from '../lab/public-copy.js'
 import { diskFolder, waitFor, type Guest } from './guest.js'
 
 /**
@@ -22,7 +23,7 @@ export class Laptop {
   /** The project is a copy of a directory in examples/. */
   constructor(guests: readonly Guest[], example: string) {
     rmSync(this.folder, { recursive: true, force: true })
-    cpSync(join(repositoryRoot, 'examples', example), this.project, { recursive: true })
+    copyForAllUsers(join(repositoryRoot, 'examples', example), this.project)
     const config = join(this.folder, 'config')
     const settings = [
       ...['HostName 127.0.0.1', `IdentityFile ${join(diskFolder, 'key')}`, 'LogLevel ERROR', 'ServerAliveInterval 30'],

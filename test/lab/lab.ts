@@ -86,6 +86,8 @@ export class Lab implements AsyncDisposable {
 
   /** Creates a lab, after removing those of crashed tests. Needs root. */
   static async create(options: LabOptions): Promise<Lab> {
+    // Proxies, web servers and the users of containers read the files that tests and the demo write.
+    process.umask(0o022)
     await compileDaemon()
     await Lab.sweep()
     const name = `sklab-${process.pid}-${randomBytes(3).toString('hex')}`

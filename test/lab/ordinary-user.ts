@@ -6,27 +6,27 @@ import { errnoOf } from '#base/errors.js'
 import { eventually } from '../support/eventually.js'
 import type { LabHost, Outcome } from './lab-host.js'
 import { programsFolder } from './lab-paths.js'
+import { copyForAllUsers } from './public-copy.js'
 
 /** Ids that no account of a machine has, and no other test that runs at the same time. */
 export const userId = 1_900_000_000 + process.pid
 export const firstSubordinateId = 2_000_000_000 + (process.pid % 30_000) * 65_536
 
 /**
- * Makes the files of a machine with one more user, and runs until its input ends. `$1` is the folder, `$2` the node
- * program, `$3` the folder of the build, `$4` the user and `$5` a control group for the user's services.
+ * Makes the files of a machine with one more user, and runs until its input ends. `$1` is the folder, `$2` the user
+ * and `$3` a control group for the user's services.
  */
 const machine = `set -e
 mount -t overlay overlay -o "lowerdir=/etc,upperdir=$1/etc,workdir=$1/work" /etc
 mknod -m 666 "$1/tun" c 10 200; chmod 666 "$1/tun"; mount --bind "$1/tun" /dev/net/tun
 mknod -m 666 "$1/fuse" c 10 229; mount --bind "$1/fuse" /dev/fuse
-mount --bind "$2" "$1/node"; mount --bind "$3" "$1/programs"
 [ -e /sys/fs/cgroup/cgroup.controllers ] || mount -t cgroup2 cgroup2 /sys/fs/cgroup
-for group in "$5" "$5/skepd.service"; do
+for group in "$3" "$3/skepd.service"; do
   mkdir "/sys/fs/cgroup/$group"
-  for file in . cgroup.procs cgroup.subtree_control cgroup.threads; do chown "$4:$4" "/sys/fs/cgroup/$group/$file"; done
+  for file in . cgroup.procs cgroup.subtree_control cgroup.threads; do chown "$2:$2" "/sys/fs/cgroup/$group/$file"; done
 done
 echo ready; cat
-for group in $(find "/sys/fs/cgroup/$5" -depth -type d); do rmdir "$group"; done`
+for group in $(find "/sys/fs/cgroup/$3" -depth -type d); do rmdir "$group"; done`
 
 function kill(pid: number): void {
   try {
@@ -61,18 +61,16 @@ export class OrdinaryUser {
       subuid: `alice:${firstSubordinateId}:65536\n`,
       subgid: `alice:${firstSubordinateId}:65536\n`,
     }
-    for (const name of ['etc', 'work', 'programs', 'home', 'run']) mkdirSync(join(folder, name), { mode: 0o755 })
+    for (const name of ['etc', 'work', 'home', 'run']) mkdirSync(join(folder, name), { mode: 0o755 })
     for (const [name, text] of Object.entries(lines)) writeFileSync(join(folder, 'etc', name), text, { mode: 0o644 })
     for (const name of ['home', 'run']) chownSync(join(folder, name), userId, userId)
     chmodSync(join(folder, 'run'), 0o700)
-    writeFileSync(join(folder, 'node'), '')
+    copyForAllUsers(process.execPath, join(folder, 'node'))
+    copyForAllUsers(programsFolder, join(folder, 'programs'))
     const cgroup = `sklab-user-${process.pid}`
     const child = host.spawn(
       'unshare',
-      [
-        ...['--mount', '--propagation', 'private', 'sh', '-c', machine, 'sh'],
-        ...[folder, process.execPath, programsFolder, String(userId), cgroup],
-      ],
+      [...['--mount', '--propagation', 'private', 'sh', '-c', machine, 'sh'], ...[folder, String(userId), cgroup]],
       { stdio: ['pipe', 'pipe', 'inherit'] },
     )
     await Promise.race([

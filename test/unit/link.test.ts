@@ -1,9 +1,19 @@
 import { strict as assert } from 'node:assert'
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { exec, execOk, type ExecResult } from '#sys/exec.js'
 import { repositoryRoot } from '../lab/lab-paths.js'
+import { makePublicNodeDirectory } from '../lab/public-copy.js'
 
 const isRoot = process.getuid?.() === 0
 const withoutRoot = isRoot ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : []
@@ -11,6 +21,8 @@ const withoutRoot = isRoot ? ['setpriv', '--reuid=65534', '--regid=65534', '--cl
 describe("the README's first command", function () {
   this.timeout(120_000)
   let home: string
+  let programs: string
+  let usualPath = process.env['PATH']
   const at = (path: string): string => join(home, path)
   function write(path: string, text: string): void {
     mkdirSync(dirname(at(path)), { recursive: true })
@@ -21,6 +33,12 @@ describe("the README's first command", function () {
     write('a clone/package.json', JSON.stringify({ ...manifest, devDependencies: { tool: 'file:tool' } }))
   }
 
+  before(() => {
+    programs = mkdtempSync(join(tmpdir(), 'skep-link-node-'))
+    chmodSync(programs, 0o755)
+    if (isRoot) usualPath = [makePublicNodeDirectory(programs), usualPath].join(delimiter)
+  })
+  after(() => rmSync(programs, { recursive: true }))
   beforeEach(() => {
     home = realpathSync(mkdtempSync(join(tmpdir(), 'skep-link-')))
     writeManifest('>=20.9')
@@ -36,7 +54,7 @@ describe("the README's first command", function () {
   /** Runs it as an ordinary user, with directories of the home in front of the PATH. */
   async function link(...bins: string[]): Promise<ExecResult> {
     if (isRoot) await execOk('chown', ['-R', '65534', home])
-    const env = { HOME: home, PATH: [...bins.map(at), process.env['PATH']].join(delimiter) }
+    const env = { HOME: home, PATH: [...bins.map(at), usualPath].join(delimiter) }
     return exec('env', [...withoutRoot, 'node', 'scripts/link.mjs'], { cwd: at('a clone'), env })
   }
 

@@ -1,9 +1,10 @@
 import { strict as assert } from 'node:assert'
-import { spawnSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { chownSync, copyFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { repositoryRoot } from '../lab/lab-paths.js'
+import { copyForAllUsers } from '../lab/public-copy.js'
 import { asRoot } from '../support/skip.js'
 
 const nobody = 65534
@@ -15,9 +16,10 @@ asRoot(describe)("the set-up in a user's clone, after a run as root", () => {
 
   for (const ofRoot of ['.cache', '.cache/results', 'dist/node_modules', 'dist/dashboard']) {
     it(`says how to get ${ofRoot} back`, () => {
-      for (const path of ['scripts', 'bin', ofRoot]) mkdirSync(join(clone, path), { recursive: true, mode: 0o755 })
+      for (const path of ['scripts', 'bin', ofRoot]) mkdirSync(join(clone, path), { recursive: true })
+      execFileSync('chmod', ['-R', 'a+rX', clone])
       for (const path of ['.', dirname(ofRoot)]) chownSync(join(clone, path), nobody, nobody)
-      copyFileSync(join(repositoryRoot, 'scripts/setup.sh'), join(clone, 'scripts/setup.sh'))
+      copyForAllUsers(join(repositoryRoot, 'scripts/setup.sh'), join(clone, 'scripts/setup.sh'))
       // The user may be unable to reach root's Node.js, of which the set-up has only checked the version by then.
       copyFileSync('/bin/true', join(clone, 'bin/node'))
       const { status, stderr } = spawnSync('bash', ['scripts/setup.sh'], {

@@ -6,6 +6,7 @@ import { packClient } from '../../../scripts/package/client.mjs'
 import { startSwarm } from '../../lab/swarm.js'
 import type { Lab } from '../../lab/lab.js'
 import { repositoryRoot } from '../../lab/lab-paths.js'
+import { makePublicNodeDirectory } from '../../lab/public-copy.js'
 import { eventually } from '../../support/eventually.js'
 
 /** The path of a node.exe, with which Wine then runs the command line. */
@@ -16,6 +17,7 @@ const withoutRoot = ['unshare', '--map-user=1000', '--map-group=1000']
 describe(`the client's package, installed with npm${windowsNode ? ' and run by Wine' : ''}`, function () {
   this.timeout(300_000)
   let lab: Lab
+  let nodeDirectory: string
   const at = (path: string): string => join(lab.outside.folder, path)
   /** An absolute path as the user would type it. Wine's drive Z is the root directory. */
   const typed = (path: string): string => (windowsNode ? `Z:${at(path).replaceAll('/', '\\')}` : at(path))
@@ -29,7 +31,7 @@ describe(`the client's package, installed with npm${windowsNode ? ' and run by W
   function command(...args: string[]): string[] {
     const program = windowsNode
       ? ['wine', windowsNode, '--', typed('npm/lib/node_modules/skep-client/skep')]
-      : [...withoutRoot, at('npm/bin/skep')]
+      : ['env', `PATH=${nodeDirectory}:${process.env['PATH']}`, ...withoutRoot, at('npm/bin/skep')]
     write('output', '')
     return ['-c', 'cd "$0" && BROWSER=none exec "$@" <../input >../output 2>&1', at('shop'), ...program, ...args]
   }
@@ -43,6 +45,7 @@ describe(`the client's package, installed with npm${windowsNode ? ' and run by W
 
   before(async () => {
     lab = await startSwarm({ hosts: 1, managers: 1 })
+    nodeDirectory = makePublicNodeDirectory(at('.'))
     const { path: archive } = await packClient(repositoryRoot, at('work'), at('.'))
     await execOk('npm', [
       'install',

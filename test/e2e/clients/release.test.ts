@@ -15,6 +15,7 @@ import { delimiter, join } from 'node:path'
 import { currentRelease } from '#model/release.js'
 import { exec, execOk } from '#sys/exec.js'
 import { repositoryRoot } from '../../lab/lab-paths.js'
+import { ensurePublic } from '../../lab/public-copy.js'
 import {
   assertHasNotices,
   listBundledPackages,
@@ -38,7 +39,7 @@ describe('npm run release', function () {
   /** `during` is a command that the copy's `npm test` ends with. Returns the errors, and the suites that were run. */
   async function release(
     during = 'true',
-    ...prefix: string[]
+    node: readonly string[] = [process.execPath],
   ): Promise<{ code: unknown; stderr: string; suites: string }> {
     writeFileSync(at('suites'), '')
     writeFileSync(at('test.sh'), `echo "$* $SKEP_REQUIRE_PROGRAMS$SKEP_DIST" >>../suites\n${during}\n`)
@@ -51,7 +52,7 @@ describe('npm run release', function () {
       SKEP_REQUIRE_PROGRAMS: '',
       SKEP_DIST: at('another-build'),
     }
-    const { code, stderr } = await exec('env', [...prefix, process.execPath, 'scripts/release.mjs', arch], {
+    const { code, stderr } = await exec('env', [...node, 'scripts/release.mjs', arch], {
       cwd: at('clone'),
       env,
     })
@@ -85,7 +86,10 @@ describe('npm run release', function () {
   after(() => rmSync(directory, { recursive: true, force: true }))
 
   it('refuses to run without root', () =>
-    assertRefused(release('true', 'unshare', '--map-user=1000', '--map-group=1000'), /need root/))
+    assertRefused(
+      release('true', ['unshare', '--map-user=1000', '--map-group=1000', ensurePublic(process.execPath, directory)]),
+      /need root/,
+    ))
 
   it('refuses changes that are not committed, also if they appear during the tests', async () => {
     await assertRefused(release('touch stray'), /not committed.*\n\?\? stray/, allSuites)
@@ -139,7 +143,7 @@ describe('npm run release', function () {
         `SKEP_INTERPRETER=${stray}`,
         'SKEP_DEB_COMPRESSION=none',
       ]
-      const { code, stderr } = await release('true', ...variables)
+      const { code, stderr } = await release('true', [...variables, process.execPath])
       assert.equal(code, 0, stderr)
       for (const name of Object.keys(packages)) {
         mkdirSync(at(name))

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { joinWords } from '#base/words.js'
 import type { LabHost } from '../../lab/lab-host.js'
@@ -10,6 +10,7 @@ import { initSwarm, printLogs } from '../../lab/swarm.js'
 import { createCheapRepository } from '../../support/data/backup-tools.js'
 import { eventually, stretchByLoad } from '../../support/eventually.js'
 import { LabClient } from '../../support/http/lab-client.js'
+import { copyForAllUsers } from '../../lab/public-copy.js'
 import { shopImages, skipWithoutApplicationImages } from '../../support/images/application-images.js'
 import { mirrorFlags, startMirror } from '../../support/images/public-images.js'
 import { uploadImage } from '../../support/registries/upload-image.js'
@@ -53,7 +54,7 @@ describe('skep deploy of the shop, on a terminal', function () {
     await host.startDaemon(mirrorFlags(lab))
     await initSwarm(host)
     folder = join(host.folder, 'shop')
-    cpSync(join(repositoryRoot, 'examples/shop'), folder, { recursive: true })
+    copyForAllUsers(join(repositoryRoot, 'examples/shop'), folder)
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab, 15)

@@ -1,7 +1,8 @@
 import { strict as assert } from 'node:assert'
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { repositoryRoot } from '../../lab/lab-paths.js'
+import { copyForAllUsers } from '../../lab/public-copy.js'
 import { debianWithPatroni } from '../images/debian-image.js'
 import type { Application } from './application.js'
 import { query } from './postgres-client.js'
@@ -45,7 +46,7 @@ export const patroni = {
   needs: ['/usr/bin/patroni', '/usr/bin/etcd', '/usr/bin/etcdctl', '/usr/lib/postgresql/15/bin/postgres'],
   makeImage: debianWithPatroni,
   writeFiles(directory) {
-    cpSync(join(repositoryRoot, 'examples/postgres-ha'), directory, { recursive: true })
+    copyForAllUsers(join(repositoryRoot, 'examples/postgres-ha'), directory)
     replaceInFile(join(directory, 'patroni.yml'), { 'size: 2GB': 'size: 32MB', 'size: 10GB': 'size: 64MB' })
   },
   secrets: { pg_password: `${password}\n` },

@@ -5,6 +5,7 @@ import { powerCut } from '../../lab/faults.js'
 import type { Lab } from '../../lab/lab.js'
 import { builtDaemon, type LabHost } from '../../lab/lab-host.js'
 import { programsFolder, repositoryRoot } from '../../lab/lab-paths.js'
+import { ensurePublic } from '../../lab/public-copy.js'
 
 /** The daemon for a lab whose hosts reboot. */
 export const rebootingDaemon = builtDaemon.toSpliced(1, 0, '--require', join(repositoryRoot, 'test/lab/boot-id.cjs'))
@@ -24,12 +25,14 @@ export class RebootingHosts {
 
   constructor(private readonly lab: Lab) {
     this.path = join(lab.folder, 'logins')
+    mkdirSync(this.path, { recursive: true })
+    const skep = [process.execPath, join(programsFolder, 'skep')].map((path) => ensurePublic(path, this.path))
     for (const host of lab.hosts) {
       const at = (name: string): string => this.fileOf(host, name)
       mkdirSync(at('.'), { recursive: true })
       symlinkSync('/bin/sh', at('sh'))
       symlinkSync('/usr/bin/id', at('id'))
-      writeScript(at('skep'), `exec ${process.execPath} ${programsFolder}/skep -H unix://${host.socketPath} "$@"`)
+      writeScript(at('skep'), `exec ${skep.join(' ')} -H unix://${host.socketPath} "$@"`)
       writeScript(at('reboot'), `[ ! -e ${at('inhibited')} ] || { echo inhibited; exit 1; }\n: >${at('ordered')}`)
       // The only file that is read is /proc/uptime.
       writeScript(at('cat'), `read ms <${at('booted')}; echo "$(($(/bin/date +%s%3N) - ms))e-3 0"`)

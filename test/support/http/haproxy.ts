@@ -1,5 +1,6 @@
-import { cpSync, existsSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { copyForAllUsers } from '../../lab/public-copy.js'
 
 /** The HAProxys of later Debian releases, which `scripts/setup.sh --long` unpacks. */
 export const otherHaproxys = ['haproxy-3.0', 'haproxy-newest']
@@ -15,6 +16,5 @@ export const isMissingHaproxy = (name: string): boolean =>
  * Returns the directory for PATH.
  */
 export function copyHaproxy(name: string, folder: string): string {
-  cpSync(haproxyDirectory(name), join(folder, name), { recursive: true, dereference: true })
-  return join(folder, name, 'bin')
+  return join(copyForAllUsers(haproxyDirectory(name), join(folder, name)), 'bin')
 }

@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { joinWords } from '#base/words.js'
 import { powerCut } from '../../lab/faults.js'
@@ -7,6 +7,7 @@ import { repositoryRoot } from '../../lab/lab-paths.js'
 import { backupToolsFolder, createCheapRepository, s3Credentials, s3ServerArguments } from '../data/backup-tools.js'
 import { eventually } from '../eventually.js'
 import { LabClient } from '../http/lab-client.js'
+import { copyForAllUsers } from '../../lab/public-copy.js'
 import { NameServer } from '../networks/name-server.js'
 import { Pebble } from '../http/pebble.js'
 import { shopImages } from '../images/application-images.js'
@@ -37,7 +38,7 @@ export class ShopLab implements AsyncDisposable {
   async start(sshd: string, mirrorProxy?: string): Promise<void> {
     const { pages, names } = this
     const { lab } = pages
-    cpSync(join(repositoryRoot, 'examples/shop'), join(this.clone, 'examples/shop'), { recursive: true })
+    copyForAllUsers(join(repositoryRoot, 'examples/shop'), join(this.clone, 'examples/shop'))
     await names.serveDaemons(lab.hosts)
     this.pebble = await Pebble.start({ host: lab.outside, nameServer: await names.serveHost(lab.outside) })
     mkdirSync(this.home, { recursive: true })

@@ -76,6 +76,7 @@ describe("the paths of a stack's project", () => {
     host?: string
     /** The host name of the daemon's machine. */
     server?: string
+    afterLoading?: () => void
   }
 
   /** `volumes` are the mounts of the service web, or of several services. */
@@ -95,6 +96,7 @@ describe("the paths of a stack's project", () => {
       stdin: assert.fail,
       onMissing: assert.fail,
     })
+    options.afterLoading?.()
     const isTTY = answer !== undefined
     const [stdin, stdout] = [Object.assign(new PassThrough(), { isTTY }), Object.assign(new PassThrough(), { isTTY })]
     stdin.write(`${answer}\n`)
@@ -575,12 +577,13 @@ describe("the paths of a stack's project", () => {
     it('names a directory that the user may not read', async () => {
       const isRoot = process.geteuid?.() === 0
       write('db/closed/a')
-      await planOf()
-      chmodSync(top, 0o755)
-      chmodSync(at('compose.yml'), 0o666)
+      execFileSync('chmod', ['-R', 'a+rX', top])
       chmodSync(at('db/closed'), 0)
-      if (isRoot) process.seteuid?.(65_534)
-      const errors = await errorsOf().finally(() => isRoot && process.seteuid?.(0))
+      // Loading a file imports modules, which another user may be unable to reach.
+      const afterLoading = (): void => (isRoot ? process.seteuid?.(65_534) : undefined)
+      const errors = await place(['./db:/var/lib/mysql'], { afterLoading })
+        .then(({ plan }) => plan.amend(made, review).Errors.join('\n'))
+        .finally(() => isRoot && process.seteuid?.(0))
       chmodSync(at('db/closed'), 0o700)
       assert.match(errors, /you may not read \.\/db\/closed\. Deploy once as root/)
     })

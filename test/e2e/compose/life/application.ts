@@ -1,9 +1,10 @@
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import type { Outcome } from '../../../lab/lab-host.js'
 import { repositoryRoot } from '../../../lab/lab-paths.js'
 import type { LabClient } from '../../../support/http/lab-client.js'
+import { copyForAllUsers } from '../../../lab/public-copy.js'
 import type { Servers } from './servers.js'
 
 export interface Version {
@@ -59,7 +60,7 @@ export abstract class Application {
     private readonly example: string,
   ) {
     this.directory = join(servers.laptop.projects, name)
-    cpSync(this.examplePath('.'), this.directory, { recursive: true })
+    copyForAllUsers(this.examplePath('.'), this.directory)
   }
 
   /** Changes the project's files to this version. */

@@ -1,5 +1,5 @@
 /** Starts the projects in Docker, as their owner has. */
-import { appendFileSync, cpSync, writeFileSync } from 'node:fs'
+import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { groupBy } from '#base/group.js'
 import { dockerCompose } from '../../../compose-check/check.js'
@@ -7,6 +7,7 @@ import { repositoryRoot } from '../../../lab/lab-paths.js'
 import { stretchByLoad } from '../../../support/eventually.js'
 import type { TwoSwarms } from '../../../support/hosts/docker-swarm.js'
 import { startLabRegistry } from '../../../support/registries/lab-registry.js'
+import { copyForAllUsers } from '../../../lab/public-copy.js'
 import { listImages, postgresDockerfile } from './images.js'
 import type { Project } from './projects.js'
 
@@ -16,7 +17,7 @@ export async function startInDocker(swarms: TwoSwarms, projects: readonly Projec
   const { host: docker } = swarms.engine(1)
   const env = { DOCKER_HOST: `unix://${docker.socketPath}`, DOCKER_BUILDKIT: '0' }
   const timeoutMs = stretchByLoad(180_000)
-  cpSync(join(repositoryRoot, 'test/data/compose-projects'), folderOf(swarms, ''), { recursive: true })
+  copyForAllUsers(join(repositoryRoot, 'test/data/compose-projects'), folderOf(swarms, ''))
   await swarms.loadIntoDocker(await listImages(projects), [1])
   await docker.runOk('docker', ['build', '-t', 'postgres:15', '-'], { env, input: postgresDockerfile })
   if (projects.some(({ name }) => name === 'immich'))
