@@ -65,6 +65,7 @@ export function withHiddenNames(control: Control, store: Store): Control {
     createOneOff: (request, actor) => answer(actor, control.createOneOff(request, actor), cleanWarnings),
     planRestore: (request, actor) =>
       answer(actor, control.planRestore(request, actor), (plan, hide) => ({ ...plan, notes: plan.notes.map(hide) })),
+    restoreStack: (request, actor) => answer(actor, control.restoreStack(request, actor)),
     getRestore: (stack, actor) =>
       answer(actor, control.getRestore(stack), ({ failure: _, ...restore }, hide) => ({
         ...restore,

@@ -1,12 +1,6 @@
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import { recoveryHeaders } from '#model/backups/recovery-file.js'
-import type {
-  DataRollbackJson,
-  DataRollbackPlanJson,
-  RestorePlanJson,
-  RestoreRequestJson,
-  StackRestoreJson,
-} from '#model/backups/restore-requests.js'
+import type { RestorePlanJson, RestoreRequestJson, StackRestoreJson } from '#model/backups/restore-requests.js'
 import type { MomentListJson, StackMomentJson } from '#model/backups/stack-moment.js'
 import type { ForkPlanJson, ForkRequestJson } from '#model/stacks/stack-fork.js'
 import type { Client } from './client.js'
@@ -35,14 +29,6 @@ export class StackRestoresClient {
 
   start(stack: string, body: RestoreRequestJson, place?: BackupPlace): Promise<StackRestoreJson> {
     return this.client.json<StackRestoreJson>('POST', pathOf(stack), { body, headers: recoveryHeaders(place) })
-  }
-
-  planRollback(stack: string, body: DataRollbackJson): Promise<DataRollbackPlanJson> {
-    return this.client.json<DataRollbackPlanJson>('POST', pathOf(stack, 'data-rollback/plan'), { body })
-  }
-
-  startRollback(stack: string, body: DataRollbackJson): Promise<StackRestoreJson> {
-    return this.client.json<StackRestoreJson>('POST', pathOf(stack, 'data-rollback'), { body })
   }
 
   planFork(stack: string, body: ForkRequestJson): Promise<ForkPlanJson> {

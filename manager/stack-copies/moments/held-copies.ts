@@ -5,7 +5,7 @@ import { Semaphore } from '#base/semaphore.js'
 import type { Actor } from '#model/access/actor.js'
 import { heldAtPath, heldInVolume } from '#model/backups/kept-set.js'
 import type { SavedGroup, SavedSource, StackDescription } from '#model/backups/stack-backup.js'
-import { isOldCopyId, removalMomentId, type MomentList } from '#model/backups/stack-moment.js'
+import { isOldCopyId, removalMomentId, removalReason, type MomentList } from '#model/backups/stack-moment.js'
 import { removalKeptForMs, type StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { momentMsOf } from '#model/data/volume-copy.js'
 import { nodeName } from '#model/node.js'
@@ -161,11 +161,10 @@ function describeRemoval(tx: ReadTx, removal: StackSnapshot, held: readonly Held
   if (!isRemoved && data.length === 0) return undefined
   // A later stack of that name may have begun to count its revisions again.
   const revision = isRemoved ? description.revision : 0
-  const reason = 'when the stack was removed'
   return {
     id: removalMomentId,
     kind: 'removal',
-    reason,
+    reason: removalReason,
     description: withData({ ...description, revision }, data),
     expiresAtMs,
   }

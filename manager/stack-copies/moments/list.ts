@@ -3,7 +3,7 @@ import { messageOf, notFound, unavailable } from '#base/errors.js'
 import { shortId } from '#base/short-id.js'
 import type { Actor } from '#model/access/actor.js'
 import { describeGaps } from '#model/backups/backup-gaps.js'
-import type { MomentList, StackMoment } from '#model/backups/stack-moment.js'
+import { describeBackupReason, type MomentList, type StackMoment } from '#model/backups/stack-moment.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { describeUnreadable } from '#model/backups/unreadable-records.js'
 import { membersOf } from '../../stacks/rules/members.js'
@@ -79,7 +79,7 @@ async function listBackups(
           state: 'kept',
           error: '',
           timeMs,
-          reason: isScheduled ? 'scheduled backup' : 'backup on request',
+          reason: describeBackupReason(isScheduled),
           revision,
           places: ['repository'],
           bytes,

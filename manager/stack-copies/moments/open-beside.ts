@@ -3,8 +3,7 @@ import { TimeLimit } from '#base/clock.js'
 import { conflict, invalid, unavailable } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
-import type { Actor } from '#model/access/actor.js'
-import type { RestorePlan, RestoreRequest } from '#model/backups/restore-requests.js'
+import type { RestorePlan } from '#model/backups/restore-requests.js'
 import type { SavedGroup, StackDescription } from '#model/backups/stack-backup.js'
 import type { RestoreOrder } from '#model/backups/stack-restore.js'
 import { outdatedPlan } from '#model/stacks/change-plan.js'
@@ -19,40 +18,37 @@ import { listMissingImages } from '../restore/missing-images.js'
 import { planRestore } from '../restore/plan.js'
 import { describeStoppedServices } from '../restore/rollback-notes.js'
 import { listTooLargeToCopy } from '../restore/room-for-copies.js'
+import type { RestoreDeps } from '../restore/steps.js'
 import { startRestore } from '../rules/restores.js'
 import { withData } from '../rules/snapshot-parts.js'
 import { hasDatabase, nameSavedData } from '../rules/snapshot-reach.js'
 import { momentIdOf, startSnapshot } from '../rules/snapshots.js'
 import { changeBytesMax } from '../../stacks/record.js'
 import { compareData, type NodeMoment } from './describe.js'
+import { findOnNodes } from './find.js'
 import { nodesTimeoutMs } from './list.js'
+import type { Choice, WayBack } from './way-back.js'
 
-type Names = Pick<RestoreRequest, 'stack' | 'original'>
-
-export async function planCopy(deps: ChangeDeps, names: Names, moment: NodeMoment, actor: Actor): Promise<RestorePlan> {
-  return (await tryCopy(deps, names, moment, actor)).plan
-}
+/** A moment whose data is on the nodes starts beside its stack. */
+export const beside: WayBack = { plan: async (deps, choice) => (await tryCopy(deps, choice)).plan, start }
 
 /** One transaction records the choice and its restore, so a new leader finds both or neither. */
-export async function startCopy(
-  deps: ChangeDeps,
-  names: Names,
-  moment: NodeMoment,
-  planId: string,
-  actor: Actor,
-): Promise<void> {
-  const { plan, order, description } = await tryCopy(deps, names, moment, actor)
+async function start(deps: RestoreDeps, choice: Choice, planId = ''): Promise<void> {
+  const { actor } = choice
+  const { plan, order, description } = await tryCopy(deps, choice)
   if (plan.id !== planId) throw outdatedPlan(planId, plan.id)
   await deps.store.update((tx) => {
     const nowMs = deps.clock.nowMs()
-    checkForkName(tx, names, description.objects.services)
+    checkForkName(tx, choice, description.objects.services)
     const row = { id: order.backupId, stack: order.original, actor, beforeRevision: 0, description }
     startSnapshot(tx, { ...row, cause: 'choice', state: 'kept' }, nowMs)
-    startRestore(tx, order, deps.ids.objectId(), nowMs)
+    startRestore(tx, { ...order, planId }, deps.ids.objectId(), nowMs)
   }, changeBytesMax)
 }
 
-async function tryCopy(deps: ChangeDeps, { stack, original }: Names, moment: NodeMoment, actor: Actor) {
+async function tryCopy(deps: RestoreDeps, choice: Choice) {
+  const { stack, original, actor } = choice
+  const moment = await findOnNodes(deps, choice)
   const view = deps.store.view()
   const request = { stack, original, http: [], egress: [], env: [] }
   if (isRehearsalName(stack)) throw invalid(`the name ${stack} is reserved for skep's own copies: choose another one`)
@@ -75,8 +71,10 @@ async function tryCopy(deps: ChangeDeps, { stack, original }: Names, moment: Nod
   ]
   const id = momentIdOf({ id: [stack, moment.id, ...omissions].join(' '), beforeRevision: 0 })
   const { timeMs, revision } = description
-  const plan = {
+  const plan: RestorePlan = {
     id,
+    momentId: moment.id,
+    reason: moment.reason,
     backupId: moment.id,
     timeMs,
     revision,

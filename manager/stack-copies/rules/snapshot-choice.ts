@@ -69,7 +69,7 @@ export function describeUnusable({ stack, beforeRevision, state, error }: StackS
   return `${subject} ${state === 'failed' ? 'has failed' : 'is gone'}: ${error}`
 }
 
-function describeOtherWays(stack: string): string {
+export function describeOtherWays(stack: string): string {
   return `"skep restore ${stack}" lists the moments that are left`
 }
 

@@ -9,6 +9,9 @@ const clockSkewMaxMs = 60_000
 const isMomentId = (at: string): boolean =>
   isBackupId(at) || at === removalMomentId || at.startsWith('old-') || parseRevisionAfter(at) !== undefined
 
+/** Whether the choice can mean only one moment, so that no list is needed. Any other id may be the start of several. */
+export const isWholeMomentId = (choice: string): boolean => isMomentId(choice) && !isBackupId(choice)
+
 /** Turns the value of `--at` into the start of an id, or a time in RFC 3339. Throws `invalid`. */
 export function normalizeMomentChoice(at: string, nowMs: number): string {
   const lower = at.trim().toLowerCase()

@@ -5,16 +5,16 @@ import type { BackupPlace } from './backup-place.js'
 import { isFromSnapshot } from './restore-kind.js'
 import { describeHalfRestored, type RestorePart, type RestorePhase, type StackRestore } from './stack-restore.js'
 
+/** `moment`, `rollback` and `at` are three ways to choose a moment of the original. The first that is set counts. */
 export interface RestoreRequest {
   stack: string
   original: string
-  /** As `--at`, and empty for the newest backup. Only a plan chooses, so a restore needs the backup's full id. */
-  at: string
+  /** The repository of another swarm, whose backups are then the only moments. */
   place?: BackupPlace
-  /** Asks for one of the stack's snapshots instead of a backup. */
-  rollback?: RollbackChoice
-  /** Asks for any moment of the original. */
   moment?: MomentChoice
+  rollback?: RollbackChoice
+  /** Chooses among the backups by id or time, and the newest if it is empty. A start needs the backup's full id. */
+  at: string
 }
 
 export interface MomentChoice {
@@ -23,16 +23,21 @@ export interface MomentChoice {
   planId: string
 }
 
+/** Chooses the moment at which the stack left a revision. */
 export interface RollbackChoice {
-  /** The revision to go back to, or 0 for the default. */
+  /** 0 for the revision before the last deployment. */
   revision: number
   /** Empty in the request for a plan. */
   planId: string
 }
 
 export interface RestorePlan {
-  /** Only the plans of a rollback and of a moment have an id. */
-  id?: string
+  /** It starts one restore at most, because that restore changes it. */
+  id: string
+  /** The chosen moment, as the start takes it. */
+  momentId: string
+  /** Why that moment exists, as in the list. Empty if the restore is running. */
+  reason: string
   backupId: string
   /** The moment of the oldest data that comes back. Later writes are dropped. */
   timeMs: number
@@ -58,8 +63,9 @@ export interface RestoreRequestJson {
   /** The stack whose backup is restored, if it is not the stack of the path. */
   From?: string
   At?: string
-  /** The `ID` of a moment, in place of `At`. The restore then needs the `PlanID`. */
+  /** In place of `At`: the `ID` of a moment, or the revision whose end is meant. The restore then needs the `PlanID`. */
   Moment?: string
+  RollbackTo?: number
   PlanID?: string
 }
 
@@ -71,8 +77,10 @@ export interface RestoredDataJson {
 }
 
 export interface RestorePlanJson {
-  /** Only the plan for a `Moment` has one. */
-  ID?: string
+  ID: string
+  /** The chosen moment, as the start takes it. */
+  Moment: string
+  Reason: string
   BackupID: string
   Time: string
   Revision: number
@@ -80,15 +88,6 @@ export interface RestorePlanJson {
   IsRunning: boolean
   Data: RestoredDataJson[]
   Notes: string[]
-}
-
-export interface DataRollbackJson {
-  RollbackTo?: number
-  PlanID?: string
-}
-
-export interface DataRollbackPlanJson extends Omit<RestorePlanJson, 'BackupID' | 'Replaces'> {
-  ID: string
 }
 
 export interface StackRestoreJson {
@@ -121,7 +120,9 @@ function encodePart({ names, nodeName, bytes, stagedBytes }: RestorePart): Resto
 
 export function encodeRestorePlan(plan: RestorePlan): RestorePlanJson {
   return {
-    ...(plan.id !== undefined && { ID: plan.id }),
+    ID: plan.id,
+    Moment: plan.momentId,
+    Reason: plan.reason,
     BackupID: plan.backupId,
     Time: new Date(plan.timeMs).toISOString(),
     Revision: plan.revision,
@@ -130,11 +131,6 @@ export function encodeRestorePlan(plan: RestorePlan): RestorePlanJson {
     Data: plan.parts.map(encodePart),
     Notes: plan.notes,
   }
-}
-
-export function encodeRollbackPlan(plan: RestorePlan): DataRollbackPlanJson {
-  const { Time, Revision, IsRunning, Data, Notes } = encodeRestorePlan(plan)
-  return { ID: plan.id ?? '', Time, Revision, IsRunning, Data, Notes }
 }
 
 export function encodeRestore(restore: StackRestore): StackRestoreJson {

@@ -73,6 +73,9 @@ export interface MomentListJson {
 }
 
 export const removalMomentId = 'removal'
+export const removalReason = 'when the stack was removed'
+export const describeBackupReason = (isScheduled: boolean): string =>
+  isScheduled ? 'scheduled backup' : 'backup on request'
 export const momentIdBefore = (revision: number): string => `before-${revision}`
 
 /** Undefined unless the id is one of `momentIdBefore`. */

@@ -24,6 +24,8 @@ export interface RestoreOrder {
   /** The id of a backup or of a `StackSnapshot`, as the kind says. */
   backupId: string
   actor: Actor
+  /** The plan that a user has started. The restores of forks, tests and recoveries have none. */
+  planId?: string
   /** The settings of a fork, until its restore has ended. Its variables may hold passwords. */
   fork?: { openings: SealOpenings; lifetime: Lifetime }
   /** Set for a backup of another swarm, until its data is on the nodes. */

@@ -15355,6 +15355,9 @@ export namespace skep {
             /** StackRestore undoMoment. */
             undoMoment?: (string|null);
 
+            /** StackRestore planId. */
+            planId?: (string|null);
+
             /** StackRestore neighbourIds. */
             neighbourIds: string[];
 
@@ -15473,6 +15476,9 @@ export namespace skep {
 
                 /** StackRestore undoMoment */
                 undoMoment?: (string|null);
+
+                /** StackRestore planId */
+                planId?: (string|null);
 
                 /** StackRestore neighbourIds */
                 neighbourIds?: (string[]|null);
@@ -15763,7 +15769,13 @@ export namespace skep {
             notes: string[];
 
             /** RestorePlan id. */
-            id?: (string|null);
+            id: string;
+
+            /** RestorePlan momentId. */
+            momentId: string;
+
+            /** RestorePlan reason. */
+            reason: string;
 
             /**
              * Creates a new RestorePlan instance using the specified properties.
@@ -15820,6 +15832,12 @@ export namespace skep {
 
                 /** RestorePlan id */
                 id?: (string|null);
+
+                /** RestorePlan momentId */
+                momentId?: (string|null);
+
+                /** RestorePlan reason */
+                reason?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

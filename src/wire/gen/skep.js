@@ -23635,6 +23635,7 @@ export const skep = $root.skep = (() => {
             StackRestore.prototype.failure = null;
             StackRestore.prototype.proof = null;
             StackRestore.prototype.undoMoment = null;
+            StackRestore.prototype.planId = null;
             StackRestore.prototype.neighbourIds = $util.emptyArray;
 
             let $oneOfFields;
@@ -23654,6 +23655,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(StackRestore.prototype, "_undoMoment", {
                 get: $util.oneOfGetter($oneOfFields = ["undoMoment"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StackRestore.prototype, "_planId", {
+                get: $util.oneOfGetter($oneOfFields = ["planId"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -23726,6 +23733,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Findings.encode(message.proof, writer.uint32(210).fork(), _depth + 1).ldelim();
                 if (message.undoMoment != null)
                     writer.uint32(218).string(message.undoMoment);
+                if (message.planId != null)
+                    writer.uint32(226).string(message.planId);
                 if (message.fork != null)
                     $root.skep.v1.ForkOrder.encode(message.fork, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.neighbourIds != null && message.neighbourIds.length)
@@ -23983,6 +23992,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.undoMoment = reader.stringVerify();
                             message._undoMoment = "undoMoment";
+                            continue;
+                        }
+                    case 28: {
+                            if (wireType !== 2)
+                                break;
+                            message.planId = reader.stringVerify();
+                            message._planId = "planId";
                             continue;
                         }
                     case 40: {
@@ -24364,15 +24380,9 @@ export const skep = $root.skep = (() => {
             RestorePlan.prototype.isRunning = false;
             RestorePlan.prototype.parts = $util.emptyArray;
             RestorePlan.prototype.notes = $util.emptyArray;
-            RestorePlan.prototype.id = null;
-
-            let $oneOfFields;
-
-            // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(RestorePlan.prototype, "_id", {
-                get: $util.oneOfGetter($oneOfFields = ["id"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            RestorePlan.prototype.id = "";
+            RestorePlan.prototype.momentId = "";
+            RestorePlan.prototype.reason = "";
 
             RestorePlan.create = function(properties) {
                 return new RestorePlan(properties);
@@ -24401,8 +24411,12 @@ export const skep = $root.skep = (() => {
                 if (message.notes != null && message.notes.length)
                     for (let i = 0; i < message.notes.length; ++i)
                         writer.uint32(58).string(message.notes[i]);
-                if (message.id != null)
+                if (message.id != null && message.id !== "")
                     writer.uint32(66).string(message.id);
+                if (message.momentId != null && message.momentId !== "")
+                    writer.uint32(74).string(message.momentId);
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(82).string(message.reason);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24500,8 +24514,28 @@ export const skep = $root.skep = (() => {
                     case 8: {
                             if (wireType !== 2)
                                 break;
-                            message.id = reader.stringVerify();
-                            message._id = "id";
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.momentId = value;
+                            else
+                                delete message.momentId;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
                             continue;
                         }
                     }

@@ -75,7 +75,7 @@ describe('skep restore', function () {
       const output = await host.skep('restore', 'shop', '--at', 'before-2', '--as', name)
       assert.equal(await read(name), '1: monday tuesday')
       await inDatabase('rm /data/rows', name)
-      await followAdvice(host, output, 'stack/restore.ts: stack rm --volumes')
+      await followAdvice(host, output, 'return-to-moment.ts: stack rm --volumes')
     }
     assert.equal(await read(), '2: monday tuesday wednesday')
   })

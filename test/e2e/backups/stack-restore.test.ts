@@ -65,7 +65,7 @@ describe('skep backup restore', function () {
     await host.skep('backup', 'restore', 'shop', '--as', 'copy')
     assert.equal(await read(host, 'copy'), '1 key1 monday monday')
     const refused = await host.trySkep('backup', 'restore', 'shop')
-    assert.match(refused.stderr, /Restores revision 1 of shop.*Writes since \S+ are dropped.*add --yes/s)
+    assert.match(refused.stderr, /Returns shop to .*code of revision 1.*since then are dropped.*add --yes/s)
     assert.equal(await read(host), '2 key2 tuesday tuesday')
   })
 
@@ -115,6 +115,12 @@ describe('skep backup restore', function () {
     await other.skep('rmi', 'busybox')
     await host.skep('stack', 'rm', 'shop')
     rmSync(pathOf('files'), { recursive: true })
+    const restore = ['restore', 'shop', '--recovery-file', pathOf('recovery')]
+    const [, id = ''] = /^([0-9a-f]{12}) .* repository/m.exec(await other.skep(...restore)) ?? []
+    const { stdout } = await other.trySkep(...restore, '--at', id, '--plan')
+    await other.skep(...restore, '--at', id, '--if-plan', /--if-plan (\w+)/.exec(stdout)?.[1] ?? assert.fail(stdout))
+    assert.equal(await read(other), '1 key1 monday monday')
+    await other.skep('service', 'exec', 'shop_db', 'sh', '-c', 'echo friday > /data/day')
     await other.skep('backup', 'restore', 'shop', '--yes', '--recovery-file', pathOf('recovery'))
     assert.equal(await read(other), '1 key1 monday monday')
   })

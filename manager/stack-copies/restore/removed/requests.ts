@@ -18,6 +18,7 @@ import type { ChangeDeps } from '../../../control/deps.js'
 import { findOutsideWriters } from '../../../control/outside-writers.js'
 import { changeBytesMax } from '../../../stacks/record.js'
 import { updateStackRow } from '../../../stacks/rules/stack-row.js'
+import type { WriteTx } from '../../../store/store.js'
 import { findRemovedStack } from '../../rules/removed-stacks.js'
 import { listMissingImages } from '../missing-images.js'
 import { hasTasks } from '../transitions.js'
@@ -49,7 +50,7 @@ function findWanted({ store }: ChangeDeps, request: ChangeRequest): StackSnapsho
   return rollbackTo === 0 || rollbackTo === snapshot?.description.revision ? snapshot : undefined
 }
 
-async function prepareReturn(deps: ChangeDeps, snapshot: StackSnapshot, actor: Actor): Promise<StackReturn> {
+export async function prepareReturn(deps: ChangeDeps, snapshot: StackSnapshot, actor: Actor): Promise<StackReturn> {
   const { stack, description } = snapshot
   checkMayReturn(deps.store.view(), snapshot, actor)
   if (isExpiring(deps, stack) && hasTasks(deps.store.view(), stack))
@@ -70,11 +71,17 @@ function isExpiring({ store }: ChangeDeps, stack: string): boolean {
   return store.view().get('stackGrants', stack)?.lifetime?.hasEnded === true
 }
 
-async function planReturn(deps: ChangeDeps, planned: StackReturn): Promise<ChangePlan> {
+export async function planReturn(deps: ChangeDeps, planned: StackReturn): Promise<ChangePlan> {
   return (await planDeployment(deps, planned.deployment, planned.actor, (tx) => writeReturn(tx, deps, planned))).plan
 }
 
-async function applyReturn(deps: ChangeDeps, planned: StackReturn, planId?: string): Promise<ApplyResult> {
+/** `onWritten` adds to the transaction that deploys the stack. */
+export async function applyReturn(
+  deps: ChangeDeps,
+  planned: StackReturn,
+  planId?: string,
+  onWritten?: (tx: WriteTx, result: ApplyResult) => void,
+): Promise<ApplyResult> {
   const { stack } = planned.snapshot
   const plan = await planReturn(deps, planned)
   if (plan.errors.length > 0) return { changes: [], errors: plan.errors }
@@ -85,6 +92,7 @@ async function applyReturn(deps: ChangeDeps, planned: StackReturn, planId?: stri
   return deps.store.update(function* (tx) {
     const { bases: _, ...result } = yield* writeReturn(tx, deps, planned)
     if (result.errors.length > 0) throw conflict(result.errors.join('\n'))
+    onWritten?.(tx, result)
     return result
   }, changeBytesMax)
 }

@@ -1,7 +1,10 @@
 import { humanSize } from '#base/byte-size.js'
+import { notFound } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import { formatLocalTime } from '#base/local-time.js'
-import type { MomentListJson } from '#model/backups/stack-moment.js'
+import { shortId } from '#base/short-id.js'
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import { describeBackupReason, type MomentListJson, type StackMomentJson } from '#model/backups/stack-moment.js'
 import type { Context } from '../../context.js'
 import { renderTable } from '../../table.js'
 import { escapeInLines } from '../../terminal-text.js'
@@ -31,7 +34,33 @@ export function printMoments({ stdout }: Context, stack: string, { Moments, IsRe
     )
 }
 
-export function warnOfUnasked({ stderr }: Context, { Unasked }: MomentListJson): void {
-  for (const { Place, Reason } of Unasked)
-    stderr.write(escapeInLines(`warning: ${Place} could not be asked, and may have other moments: ${Reason}\n`))
+/** With a `place`, the moments are the backups in that repository. Warns of the places that could not be asked. */
+export async function fetchMoments(context: Context, stack: string, place?: BackupPlace): Promise<MomentListJson> {
+  const list = place ? await listForeignBackups(context, stack, place) : await context.api.restores.listMoments(stack)
+  for (const { Place, Reason } of list.Unasked)
+    context.stderr.write(escapeInLines(`warning: ${Place} could not be asked, and may have other moments: ${Reason}\n`))
+  return list
+}
+
+async function listForeignBackups({ api }: Context, stack: string, place: BackupPlace): Promise<MomentListJson> {
+  const { Backups, Warnings = [] } = await api.backupContents.list(place)
+  const own = Backups.filter(({ Stack, Twin }) => Stack === stack && !Twin)
+  if (own.length === 0) throw notFound(`the recovery file's repository has no backup of stack ${stack}`)
+  const Moments = own.toReversed().map(
+    ({ ID, Time, Revision, Bytes, Scheduled, Lacks = [] }): StackMomentJson => ({
+      ID: shortId(ID),
+      Kind: 'backup',
+      State: 'kept',
+      Error: '',
+      Reason: describeBackupReason(Scheduled),
+      Time,
+      Revision,
+      Places: ['repository'],
+      Bytes,
+      Data: [],
+      Lacks,
+    }),
+  )
+  const Unasked = Warnings.map((Reason) => ({ Place: 'a part of the repository', Reason }))
+  return { Moments, Unasked, IsRemoved: false }
 }

@@ -11,14 +11,14 @@ import { scopedName } from '../../stack/names.js'
 import { reviewChanges, showsPlan, type ReviewOptions } from '../../stack/review.js'
 import { warnOfUnreachableSites } from '../../unreachable-sites.js'
 import { stackAndDetailOf } from '../../stack/own-stack/argument.js'
-import { rollBackData } from './rollback-data.js'
+import { returnToMoment } from '../../stack/return-to-moment.js'
 
 export const rollback = verb({
   name: 'rollback',
   topLevel: 'rollback',
   summary: 'Roll a stack back to an earlier revision, with its images, configs and secrets',
   details:
-    'On a stack of "skep deploy", the command waits until the stack works again, and exits with 1 if it does not. On other stacks it waits only with --detach=false or --timeout.\n\nWith --data, the volumes and bound directories also return to the moment at which the stack left that revision. The command then says which writes it drops, asks, and waits unless --detach is given. It keeps the replaced data, and prints the command that undoes it. Without --data, a stack that was removed in the last two days comes back, with its removed volumes.',
+    'On a stack of "skep deploy", the command waits until the stack works again, and exits with 1 if it does not. On other stacks it waits only with --detach=false or --timeout.\n\nWith --data, it runs "skep restore" for the moment at which the stack left that revision, so the volumes and bound directories go back too. It then waits unless --detach is given. Without --data, a stack that was removed in the last two days comes back, with its removed volumes.',
   usage: '[STACK]',
   // A revision in the place where `history` takes it gets a better error than one about the count.
   maxArgs: 2,
@@ -36,15 +36,14 @@ export const rollback = verb({
     const [stack, misplaced] = await stackAndDetailOf(context, args, /^\d+$/)
     if (misplaced !== undefined)
       throw invalid(`'skep stack rollback' takes one stack: to name a revision, write --to ${misplaced}`)
-    const options = { plan: flags.plan, ifPlan: flags['if-plan'], yes: flags.yes }
     const revision = flags.to === undefined ? undefined : parseRevision(flags.to)
-    if (flags.data) return rollBackData(context, stack, revision, { ...flags, ...options })
-    return rollBackCode(context, stack, revision, { ...flags, ...options }, given.has('detach'))
+    if (flags.data) return returnToMoment(context, { original: stack, choice: { RollbackTo: revision ?? 0 } }, flags)
+    return rollBackCode(context, stack, revision, { ...flags, ifPlan: flags['if-plan'] }, given.has('detach'))
   },
 })
 
 /** Also brings back a removed stack. Returns the exit code. */
-export async function rollBackCode(
+async function rollBackCode(
   context: Context,
   stack: string,
   revision: number | undefined,

@@ -15,7 +15,6 @@ import { outcomeTones } from './history.js'
 import { arrangeMoments, type MomentDay } from './moment-rows.js'
 import { RestoreDialog, RestoreProgress, type MomentChoice } from './restore.js'
 import type { StartedRestore } from './restore-verdict.js'
-import { RollbackDialog } from './rollback.js'
 
 /** Each list reads the backup repository. A new revision and the end of a restore ask for one at once. */
 const momentsEveryMs = 120_000
@@ -25,11 +24,10 @@ interface MomentsProps {
   stack: string
   revisions: readonly RevisionJson[]
   hasServices: boolean
-  onWarnings(warnings: readonly string[]): void
 }
 
 /** The list of `skep restore` as a timeline. */
-export function Moments({ stack, revisions, hasServices, onWarnings }: MomentsProps): VNode {
+export function Moments({ stack, revisions, hasServices }: MomentsProps): VNode {
   const [choice, setChoice] = useState<MomentChoice>()
   const [started, setStarted] = useState<StartedRestore>()
   const [endedId, setEndedId] = useState('')
@@ -60,13 +58,7 @@ export function Moments({ stack, revisions, hasServices, onWarnings }: MomentsPr
       ) : (
         error === undefined && <Loading what="the snapshots and backups" />
       )}
-      {choice &&
-        mayDeploy.value &&
-        (list?.IsRemoved && choice.moment.Kind === 'removal' && !choice.isCopy ? (
-          <RollbackDialog stack={stack} onWarnings={onWarnings} onClose={close} />
-        ) : (
-          <RestoreDialog stack={stack} {...choice} onStarted={setStarted} onClose={close} />
-        ))}
+      {choice && mayDeploy.value && <RestoreDialog stack={stack} {...choice} onStarted={setStarted} onClose={close} />}
     </Section>
   )
 }

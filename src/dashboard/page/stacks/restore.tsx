@@ -58,7 +58,7 @@ export function RestoreDialog({ stack, moment, isCopy, onStarted, onClose }: Res
       title={isCopy ? `Open a copy of ${stack}` : `Restore ${stack}`}
       command={commandOf(request)}
       confirmLabel={plan?.IsRunning ? 'Show progress' : isCopy ? 'Open the copy' : 'Restore'}
-      isDangerous={!isCopy || plan?.Replaces === true}
+      isDangerous={plan?.Replaces ?? !isCopy}
       isDisabled={!plan}
       onConfirm={confirm}
       onClose={onClose}
@@ -76,7 +76,7 @@ export function RestoreDialog({ stack, moment, isCopy, onStarted, onClose }: Res
       )}
       <div class="plan restore-lines" role="status" aria-label="Plan">
         <h3>Plan</h3>
-        {plan && describeMomentPlan(plan, moment, target, readNowMs()).map((line) => <p key={line}>{line}</p>)}
+        {plan && describeMomentPlan(plan, target, readNowMs()).map((line) => <p key={line}>{line}</p>)}
         {!plan && error === undefined && <p class="muted">Planning…</p>}
         <ErrorNote error={error} />
       </div>

@@ -1,19 +1,17 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { joinWords } from '#base/words.js'
-import { removalMomentId } from '#model/backups/stack-moment.js'
 import { ActionDialog } from '../components/dialog.js'
 import { Plan } from '../components/plan.js'
 import { call } from '../live/connection.js'
 import { useCall } from '../live/hooks.js'
 import { paths } from '../paths.js'
 import { navigate } from '../router.js'
-import { commandOf } from './moment-rows.js'
 
 interface RollbackDialogProps {
   stack: string
-  /** The revision to bring back. Without it, a removed stack comes back. */
-  number?: number
+  /** The revision to bring back. */
+  number: number
   onWarnings(warnings: readonly string[]): void
   onClose(): void
 }
@@ -33,18 +31,12 @@ export function RollbackDialog({ stack, number, onWarnings, onClose }: RollbackD
       throw thrown
     }
   }
-  const words =
-    number === undefined
-      ? { title: `Restore ${stack}`, command: commandOf({ stack, moment: removalMomentId }), confirmLabel: 'Restore' }
-      : {
-          title: `Roll back ${stack} to revision ${number}`,
-          command: joinWords(['skep', 'stack', 'rollback', '--to', String(number), stack]),
-          confirmLabel: 'Roll back',
-        }
   return (
     <ActionDialog
-      {...words}
-      isDangerous={number !== undefined}
+      title={`Roll back ${stack} to revision ${number}`}
+      command={joinWords(['skep', 'stack', 'rollback', '--to', String(number), stack])}
+      confirmLabel="Roll back"
+      isDangerous
       isDisabled={!plan || plan.Errors.length > 0 || plan.Changes.length === 0}
       onConfirm={confirm}
       onClose={onClose}

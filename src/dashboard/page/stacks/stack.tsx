@@ -64,7 +64,7 @@ function Stack({ reference: name, query }: PageProps): VNode {
         {own.length > 0 ? <ServiceTable services={own} /> : <Empty title="No service is in this stack" />}
       </Section>
       {own.length > 0 && <Backups stack={name} />}
-      <Moments key={name} stack={name} revisions={revisions} hasServices={own.length > 0} onWarnings={setWarnings} />
+      <Moments key={name} stack={name} revisions={revisions} hasServices={own.length > 0} />
       <Section title="History">
         <ErrorNote error={error} />
         {chosen ? (

@@ -42,7 +42,7 @@ describe('the command that restores a stack', () => {
     world.beforeJob = (kind) => (kind === 'stage' ? new Promise(() => undefined) : undefined)
     assert.match((await run('backup restore shop --yes', sending('SIGHUP'))).stderr, /The restore goes on/)
     const { code, stdout, stderr } = await run('backup restore shop', sending('SIGINT'))
-    assert.match(stdout + stderr, /is being restored from .* already.*was cancelled. Nothing was changed/s)
+    assert.match(stdout + stderr, /is already being restored to .*was cancelled. Nothing was changed/s)
     assert.deepEqual([code, world.record().phase], [1, 'cancelled'])
   })
 })

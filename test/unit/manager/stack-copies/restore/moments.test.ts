@@ -1,13 +1,12 @@
 import { strict as assert } from 'node:assert'
 import { applyChanges } from '#manager/changes/apply.js'
-import { planDataRollback } from '#manager/stack-copies/restore/rollback-requests.js'
 import { removalIdOf } from '#manager/stack-copies/rules/removed-stacks.js'
 import { withoutNode } from '#manager/stack-copies/rules/snapshot-parts.js'
 import { dropSnapshot, listSnapshots } from '#manager/stack-copies/rules/snapshots.js'
 import type { ServiceSpec } from '#model/service.js'
 import { emptyChangeRequest } from '#model/stacks/change-plan.js'
 import { controlFixture } from '../../control/fixture.js'
-import { deployAndWrite, deployTwice, rollBack, shopOf } from './rollback-steps.js'
+import { deployAndWrite, deployTwice, planRollback, rollBack, shopOf } from './rollback-steps.js'
 import { runCommand } from './run-command.js'
 import { admin, specOf, withTask, type World } from './world.js'
 
@@ -114,7 +113,7 @@ describe('the return to a moment', () => {
   it('brings back the data of the other nodes after one has deleted its part', async () => {
     await using world = await deploySpread()
     world.keptOn('n2').sets.clear()
-    const { notes } = await planDataRollback(world.deps, 'shop', 2, admin)
+    const { notes } = await planRollback(world, 2)
     assert.match(notes.join(), /shop_files stays as it is, because its node has deleted that part/)
     assert.deepEqual((await world.control.listMoments('shop', admin)).moments[0]?.lacks, ['shop_files'])
     const outcome = ['done', 'shop_db db:1 tuesday', 'shop_files files wednesday']

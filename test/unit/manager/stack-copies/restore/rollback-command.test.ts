@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { formatZonedTime } from '#base/local-time.js'
 import { listSnapshots } from '#manager/stack-copies/rules/snapshots.js'
 import { deployAndWrite, deployTwice, shopOf } from './rollback-steps.js'
 import { runCommand } from './run-command.js'
@@ -15,9 +16,10 @@ describe('skep stack rollback --data', () => {
   afterEach(() => world[Symbol.asyncDispose]())
 
   it('states the exact moment, and changes nothing without a terminal', async () => {
-    const moment = new Date(listSnapshots(world.view, 'shop')[0]?.description.timeMs ?? NaN).toISOString()
+    const moment = formatZonedTime(listSnapshots(world.view, 'shop')[0]?.description.timeMs ?? NaN)
     const { code, stderr } = await run('')
-    assert.ok(stderr.includes(`Writes since ${moment} are dropped`), stderr)
+    assert.ok(stderr.includes(`Returns shop to ${moment} `), stderr)
+    assert.match(stderr, /Writes to this data since then are dropped/)
     assert.match(stderr, /add --yes. Nothing was changed/)
     assert.deepEqual([code, world.view.count('stackRestore')], [1, 0])
   })
@@ -30,7 +32,7 @@ describe('skep stack rollback --data', () => {
     assert.deepEqual([code, readDisks()], [0, 'monday'])
     assert.match(
       stdout,
-      /runs as revision 3.\nIt started; it has no site, and no data was checked.\nTo undo this, run "skep restore shop --at before-3"/,
+      /To undo this, run "skep restore shop --at before-3".\n.*runs as revision 3.\nIt started; it has no site, and no data was checked./,
     )
     assert.doesNotMatch(stdout, /backup/)
     assert.match((await run(flags)).stderr, /a rollback with data already/)
@@ -43,7 +45,7 @@ describe('skep stack rollback --data', () => {
     world.beforeJob = (kind) => (kind === 'swap' ? released : undefined)
     assert.equal((await run('--yes --detach')).code, 0)
     const { code, stdout, stderr } = await run('--timeout 500ms')
-    assert.match(stdout + stderr, /already being rolled back.*Stopped waiting after 500ms. The rollback goes on/s)
+    assert.match(stdout + stderr, /already being restored.*Stopped waiting after 500ms. The restore goes on/s)
     assert.equal(code, 124)
     release()
     assert.deepEqual([await world.finish(), readDisks()], ['done', 'monday'])
@@ -53,7 +55,7 @@ describe('skep stack rollback --data', () => {
     await deployAndWrite(world, shopOf(3), 'wednesday')
     for (const { data } of world.keptOn(world.nodeOf('shop_db')).sets.values()) data.set('shop_data', 'damaged')
     const { code, stdout, stderr } = await run('--yes')
-    assert.match(stdout + stderr, /--at before-4".*does not run after its rollback: db: /s)
+    assert.match(stdout + stderr, /--at before-4".*The restored stack shop does not run: db: /s)
     assert.equal(code, 1)
     assert.deepEqual([(await run('--yes --to 3')).code, readDisks()], [0, 'wednesday'])
   })

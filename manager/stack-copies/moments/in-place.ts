@@ -1,0 +1,124 @@
+import { TimeLimit } from '#base/clock.js'
+import { conflict, notFound, unavailable } from '#base/errors.js'
+import type { Actor } from '#model/access/actor.js'
+import type { RestorePlan } from '#model/backups/restore-requests.js'
+import { removalMomentId, restoreCommand } from '#model/backups/stack-moment.js'
+import type { RestoreOrder } from '#model/backups/stack-restore.js'
+import type { ServiceId } from '#model/ids.js'
+import { outdatedPlan } from '#model/stacks/change-plan.js'
+import { findOutsideWriters } from '../../control/outside-writers.js'
+import { changeBytesMax } from '../../stacks/record.js'
+import { membersOf } from '../../stacks/rules/members.js'
+import type { ReadTx } from '../../store/store.js'
+import { findSnapshotOf } from '../restore/from-snapshot.js'
+import { listMissingImages } from '../restore/missing-images.js'
+import { checkMayRestore, checkRestoreTurn, checkStandaloneUsers } from '../restore/obstacles.js'
+import { planRestore } from '../restore/plan.js'
+import {
+  describeConsumption,
+  describeOtherImages,
+  describeOutsideDatabase,
+  describeStayingData,
+  describeStoppedServices,
+} from '../restore/rollback-notes.js'
+import { listTooLargeToCopy } from '../restore/room-for-copies.js'
+import type { RestoreDeps } from '../restore/steps.js'
+import { findRemovedStack } from '../rules/removed-stacks.js'
+import { findRunningRestore, replaceRestore } from '../rules/restores.js'
+import { checkMayKeepReplaced } from '../rules/snapshot-retention.js'
+import { startSnapshot } from '../rules/snapshots.js'
+import type { NodeMoment } from './describe.js'
+import { findOnNodes, findSnapshot } from './find.js'
+import { describeRunning, planIdOf, type Choice, type WayBack } from './way-back.js'
+
+const planTimeoutMs = 60_000
+
+/** A moment whose data is on the nodes takes the place of the running stack. */
+export const inPlace: WayBack = { plan, start }
+
+const orderOf = (stack: string, backupId: string, actor: Actor): RestoreOrder => ({
+  kind: 'rollback',
+  stack,
+  original: stack,
+  backupId,
+  actor,
+})
+
+/** A moment without a snapshot gets a record of this id when its restore begins. */
+const choiceIdOf = ({ id, stack }: Choice): string => `${id}.${stack}`
+
+/** A snapshot that has lost a part is another plan. */
+const planIdFor = (tx: ReadTx, choice: Choice, { snapshot, description }: NodeMoment): string =>
+  planIdOf(tx, choice.stack, `${snapshot?.id ?? choiceIdOf(choice)} ${description.data.length}`)
+
+export function checkMayBegin(tx: ReadTx, stack: string, actor: Actor): void {
+  checkRestoreTurn(tx, orderOf(stack, '', actor), [])
+  if (membersOf(tx, stack, 'service').length > 0) return
+  const remedy =
+    findRemovedStack(tx, stack)?.state === 'kept'
+      ? `It was removed: first bring it back with "${restoreCommand(stack, removalMomentId)}"`
+      : 'If a snapshot of it is left, open that as a copy with --as NAME'
+  throw notFound(`stack ${stack} not found. ${remedy}`)
+}
+
+function findRunningPlan(tx: ReadTx, choice: Choice): RestorePlan | undefined {
+  const { stack, id, actor } = choice
+  const running = findRunningRestore(tx, stack)
+  if (running?.backupId !== (findSnapshot(tx, stack, id, actor)?.id ?? choiceIdOf(choice))) return undefined
+  const moment = findSnapshotOf(tx, running)?.description
+  return moment && describeRunning(running, { momentId: id, timeMs: moment.timeMs, revision: moment.revision })
+}
+
+async function plan(deps: RestoreDeps, choice: Choice): Promise<RestorePlan> {
+  const { stack, actor } = choice
+  const running = findRunningPlan(deps.store.view(), choice)
+  if (running) return running
+  const moment = await findOnNodes(deps, choice)
+  const { description, reason, snapshot } = moment
+  const view = deps.store.view()
+  checkMayBegin(view, stack, actor)
+  checkMayKeepReplaced(view, stack)
+  const [id, backupId] = [planIdFor(view, choice, moment), snapshot?.id ?? choiceIdOf(choice)]
+  const planned = await planRestore(deps, orderOf(stack, backupId, actor), description)
+  const missing = listMissingImages(deps, moment)
+  if (missing.length > 0) throw conflict(missing.join('\n'))
+  using limit = new TimeLimit(deps.clock, planTimeoutMs, () => unavailable('the node does not answer'))
+  const { parts, objects } = planned
+  await checkStandaloneUsers(deps, parts, limit.signal)
+  const services = objects.services.map((spec) => ({ id: '' as ServiceId, spec }))
+  const notes = [
+    ...(description.failures ?? []),
+    ...describeStayingData(view, description),
+    ...describeOutsideDatabase(description),
+    ...describeOtherImages(view, description),
+    ...describeStoppedServices(objects.services),
+    ...describeConsumption(await listTooLargeToCopy(deps, snapshot ?? { description }, limit.signal)),
+    ...planned.notes,
+    ...[...(await findOutsideWriters(deps, services)).values()].flat(),
+  ]
+  const { timeMs, revision } = description
+  return { id, momentId: moment.id, reason, backupId, timeMs, revision, replaces: true, isRunning: false, parts, notes }
+}
+
+async function start(deps: RestoreDeps, choice: Choice, agreedId = ''): Promise<void> {
+  const { store, ids, clock } = deps
+  const { stack, actor } = choice
+  const moment = await findOnNodes(deps, choice)
+  await store.update((tx) => {
+    const [id, planId] = [moment.snapshot?.id ?? choiceIdOf(choice), planIdFor(tx, choice, moment)]
+    const order = { ...orderOf(stack, id, actor), planId }
+    checkMayRestore(tx, order)
+    checkMayBegin(tx, stack, actor)
+    if (agreedId !== planId) throw outdatedPlan(agreedId, planId)
+    checkMayKeepReplaced(tx, stack)
+    replaceRestore(tx, order, ids.objectId(), clock.nowMs())
+    if (moment.snapshot) return
+    if (tx.get('stackSnapshot', id)) tx.remove('stackSnapshot', id)
+    const { description } = moment
+    startSnapshot(
+      tx,
+      { id, stack, description, cause: 'choice', state: 'kept', actor, beforeRevision: 0 },
+      clock.nowMs(),
+    )
+  }, changeBytesMax)
+}
