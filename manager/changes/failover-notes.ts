@@ -1,8 +1,9 @@
-/* What a plan says about a file's `x-failover`: what it covers, what it costs, and what is missing. */
+/* What a plan says about a stack's failover: what it covers, what it costs, and what is missing. */
 import { shortDuration } from '#base/human-duration.js'
 import { listSome } from '#base/list-some.js'
+import { asksForAutoPromotion } from '#model/data/auto-promotion.js'
 import { boundPathOfMount } from '#model/data/bound-paths.js'
-import { copyEveryMsOf, CopyLabel } from '#model/data/copy-labels.js'
+import { copyEveryMsOf, CopyLabel, mountsWithCopies } from '#model/data/copy-labels.js'
 import { isUnnamedVolume, showSlot } from '#model/data/default-volumes.js'
 import {
   behindMaxMs,
@@ -20,7 +21,7 @@ import type { Service } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { failoverLease } from '#model/services/task-lease.js'
-import { asksForFences, countManagers, hasAutoLabels } from '../data/rules/failover-policy.js'
+import { countManagers, describeFewManagers, wantsAutomaticFailover } from '../data/rules/failover-policy.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { hasDefaults } from '../stacks/rules/defaults.js'
 import { membersOf } from '../stacks/rules/members.js'
@@ -31,6 +32,9 @@ const nameOf = ({ source }: { source: string }): string => showSlot(source)
 const listNames = (names: readonly string[]): string => listSome([...new Set(names)].sort())
 const listServices = (services: readonly Service[]): string => listNames(services.map(({ spec }) => spec.name))
 
+const ifChanged = (known: readonly string[], notes: string[]): string[] =>
+  String(known) === String(notes) ? [] : notes
+
 /** The price is stated when it changes, and what is missing each time. */
 export function describeFailover(before: ReadTx, after: ReadTx, stack: string | undefined): string[] {
   if (stack === undefined) return []
@@ -38,34 +42,68 @@ export function describeFailover(before: ReadTx, after: ReadTx, stack: string | 
     membersOf(tx, stack, 'service').filter(({ spec }) => failoverOf(spec) !== undefined),
   )
   if (services.length === 0) {
-    const gap = describeLabelGap(after, stack)
     return [
       ...(old.length > 0
         ? [`x-failover is off, so ${stack} keeps only the standby copies and fences that its labels ask for.`]
         : []),
-      ...(gap !== undefined && gap !== describeLabelGap(before, stack) ? [gap] : []),
+      ...ifChanged(describeLabelPrice(before, stack), describeLabelPrice(after, stack)),
+      ...ifChanged(describeLabelGap(before, stack), describeLabelGap(after, stack)),
+      ...(listLabelled(after, stack).length > 0 ? describeFewManagers(after, `${CopyLabel.promote}=auto`) : []),
     ]
   }
-  const [known, price] = [describePrice(before, stack, old), describePrice(after, stack, services)]
   const isSwitched = old.length === 0 && membersOf(before, stack, 'service').length > 0
   return [
-    ...(String(known) === String(price) ? [] : price),
+    ...ifChanged(describePrice(before, stack, old), describePrice(after, stack, services)),
     ...(isSwitched ? ['x-failover itself restarts no task.'] : []),
     ...describeMissing(after, services),
     ...services.flatMap((service) => describeUncovered(after, stack, service)),
   ]
 }
 
+function listLabelled(tx: ReadTx, stack: string): Service[] {
+  return membersOf(tx, stack, 'service').filter(
+    ({ spec: { task } }) => asksForAutoPromotion(task) && mountsWithCopies(task).length > 0,
+  )
+}
+
+function describeLabelPrice(tx: ReadTx, stack: string): string[] {
+  return listLabelled(tx, stack).flatMap((service) => {
+    const mounts = mountsWithCopies(service.spec.task)
+    const everyMs = Math.min(...mounts.flatMap(({ volume }) => copyEveryMsOf(volume?.labels) ?? []))
+    const promoted = mounts.map(nameOf)[0] ?? ''
+    return describePolicy(tx, { subject: `service ${service.spec.name}`, promoted, everyMs, fenced: [service] })
+  })
+}
+
+/** `promoted` is the argument of `skep volume promote`. */
+function describePolicy(
+  tx: ReadTx,
+  { subject, promoted, everyMs, fenced }: { subject: string; promoted: string; everyMs: number; fenced: Service[] },
+): string[] {
+  if (fenced.length === 0) return []
+  const fenceMs = Math.min(...fenced.map(({ spec }) => stopOnDisconnectMs(spec.task) ?? failoverLease.durationMs))
+  const when = countManagers(tx) < failoverManagersMin ? 'With three managers, the' : 'The'
+  return [
+    `${when} ${subject} fails over by itself, unless its copy is more than ${duration(behindMaxMs(everyMs))} and three periods behind. Then it waits for "skep volume promote ${promoted}".`,
+    `${when} ${subject} stops without a quorum: a node that reaches no majority of the managers for ${duration(fenceMs)} stops ${listServices(fenced)}.`,
+  ]
+}
+
 /** Labels for one service's failover do not bring the stack back. */
-function describeLabelGap(tx: ReadTx, stack: string): string | undefined {
+function describeLabelGap(tx: ReadTx, stack: string): string[] {
   const members = membersOf(tx, stack, 'service')
-  const labelled = members.filter(({ spec }) => hasAutoLabels(spec))
+  const labelled = listLabelled(tx, stack)
   const waiting = members.filter(
     ({ spec }) =>
-      !hasAutoLabels(spec) && followsCopies(spec) && keepsData(spec) && localVolumeMounts(spec.task).length > 0,
+      !asksForAutoPromotion(spec.task) &&
+      followsCopies(spec) &&
+      keepsData(spec) &&
+      localVolumeMounts(spec.task).length > 0,
   )
-  if (labelled.length === 0 || waiting.length === 0) return undefined
-  return `The labels let ${listServices(labelled)} fail over, but ${listServices(waiting)} would wait for a lost host. "x-failover: true" covers the whole stack.`
+  if (labelled.length === 0 || waiting.length === 0) return []
+  return [
+    `The labels let ${listServices(labelled)} fail over, but ${listServices(waiting)} would wait for a lost host. "x-failover: true" covers the whole stack.`,
+  ]
 }
 
 function describePrice(tx: ReadTx, stack: string, services: readonly Service[]): string[] {
@@ -83,18 +121,11 @@ function describePrice(tx: ReadTx, stack: string, services: readonly Service[]):
   const pace =
     labelled.length > 0 ? `as the label ${CopyLabel.every} says` : 'or less often if that slows the stack down'
   const command = `"skep volume promote ${stack}"`
-  const fenced = users.filter((service) => asksForFences([{ service }]))
-  const manual = users.filter((service) => !fenced.includes(service) && !hasAutoLabels(service.spec))
-  const fenceMs = Math.min(...fenced.map(({ spec }) => stopOnDisconnectMs(spec.task) ?? failoverLease.durationMs))
-  const when = countManagers(tx) < failoverManagersMin ? 'With three managers, the' : 'The'
+  const fenced = users.filter((service) => wantsAutomaticFailover([{ service }]))
+  const manual = users.filter((service) => !fenced.includes(service))
   return [
     `x-failover keeps a standby copy of ${listNames(mounts.map(nameOf))}, made every ${duration(everyMs)}, ${pace}. A failover loses the writes since the last copy.`,
-    ...(fenced.length > 0
-      ? [
-          `${when} stack fails over by itself, unless its copy is more than ${duration(behindMaxMs(everyMs))} and three periods behind. Then it waits for ${command}.`,
-          `${when} stack stops without a quorum: a node that reaches no majority of the managers for ${duration(fenceMs)} stops ${listServices(fenced)}.`,
-        ]
-      : []),
+    ...describePolicy(tx, { subject: 'stack', promoted: stack, everyMs, fenced }),
     ...(manual.length > 0
       ? [`The failover of ${listServices(manual)} is manual, and fences nothing. If a host is lost, run ${command}.`]
       : []),
@@ -104,15 +135,10 @@ function describePrice(tx: ReadTx, stack: string, services: readonly Service[]):
 
 function describeMissing(tx: ReadTx, services: readonly Service[]): string[] {
   if (!services.some(({ spec }) => listFailoverMounts(spec).length > 0)) return []
-  const managers = countManagers(tx)
-  const isAutomatic = services.some((service) => asksForFences([{ service }]))
+  const isAutomatic = services.some((service) => wantsAutomaticFailover([{ service }]))
   return [
     ...(tx.count('node') < 2 ? ['x-failover makes no standby copy until the swarm has a second node.'] : []),
-    ...(isAutomatic && managers < failoverManagersMin
-      ? [
-          `x-failover needs three managers, and the swarm has ${managers}. Until it has three, nothing is fenced, and nothing fails over by itself. The third one turns that on, without a deployment or a restart.`,
-        ]
-      : []),
+    ...(isAutomatic ? describeFewManagers(tx, 'x-failover') : []),
   ]
 }
 

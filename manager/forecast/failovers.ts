@@ -1,7 +1,8 @@
 import { kindOf, messageOf } from '#base/errors.js'
+import { shortDuration } from '#base/human-duration.js'
 import { mention } from '#model/access/mention.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
-import { lossMsOf } from '#model/data/copy-pace.js'
+import { lossMsOf, periodMsOf } from '#model/data/copy-pace.js'
 import { failoverOf, isOptedOut, listFailoverMounts } from '#model/data/failover.js'
 import { lastingSourceOf, localVolumeMounts, type VolumeUser } from '#model/data/local-volumes.js'
 import type { PlannedPromotion } from '#model/data/volume-move.js'
@@ -12,7 +13,7 @@ import type { Task } from '#model/task.js'
 import { groupsOn, groupWith, type BoundSlot } from '../data/moves/groups.js'
 import { checkAutomaticPromotion, planPromotion } from '../data/moves/promotions.js'
 import { relocateVolumes } from '../data/moves/transitions.js'
-import { findFailoverObstacle, findFencelessCause, listWriters } from '../data/rules/failover-policy.js'
+import { behindMaxMsOf, findFailoverObstacle, listWriters } from '../data/rules/failover-policy.js'
 import { mayGetFence } from '../data/rules/fences.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
@@ -37,7 +38,7 @@ export function* failOver(tx: WriteTx, nodeId: string, nowMs: number): Steps<Vol
   for (const standby of standbys) {
     yield
     const { slots } = groupWith(groups, standby.volumes)
-    const planned = findObstacle(tx, standby, slots) ?? plan(tx, standby, nowMs)
+    const planned = findObstacle(tx, standby, slots, nowMs) ?? plan(tx, standby, nowMs)
     if ('Kind' in planned) {
       for (const Name of standby.volumes) fates.set(Name, { ...planned, Name })
       continue
@@ -53,19 +54,35 @@ export function* failOver(tx: WriteTx, nodeId: string, nowMs: number): Steps<Vol
   return fates
 }
 
-function findObstacle(tx: ReadTx, standby: VolumeStandby, slots: readonly BoundSlot[]): VolumeCause | undefined {
-  const { kind } = findFailoverObstacle(tx, standby, slots) ?? {}
+function findObstacle(
+  tx: ReadTx,
+  standby: VolumeStandby,
+  slots: readonly BoundSlot[],
+  nowMs: number,
+): VolumeCause | undefined {
+  const kind = findFailoverObstacle(tx, standby, slots, nowMs)
+  if (kind === undefined || kind === 'far-behind') {
+    const slow = findSlowCopies(standby)
+    if (slow) return { ...slow, ...(kind === undefined && { IsUncertain: true }) }
+  }
   if (kind === undefined) return undefined
   if (!goodCopyOf(standby) && standby.error !== '') return { Kind: 'copy-unusable', Detail: standby.error }
   if (kind === 'no-copy') return { Kind: 'first-copy' }
   if (kind === 'far-behind' || kind === 'before-restore') return { Kind: 'copy-behind' }
   if (kind !== 'unfenced') return { Kind: kind }
-  if (findFencelessCause(tx, slots) !== undefined) return { Kind: 'unfenced' }
-  // The key of one stack fences no service of another.
+  // A service gets a fence only if it asks for the failover itself.
   const foreign = listWriters(tx, standby).find((task) => !isFenced(task) && !mayGetFence(tx, task))
   return foreign
     ? { Kind: 'unfenced', Detail: mention.service(foreign.serviceAnnotations.name) }
     : { Kind: 'first-fence' }
+}
+
+/** If each copy gets too old before the next one is safe, the failover depends on the moment of the loss. */
+function findSlowCopies(standby: VolumeStandby): VolumeCause | undefined {
+  // The first two rounds to a node copy everything, and say nothing about later ones.
+  const isSettled = (standby.last?.pace?.costsMs.length ?? 0) > 2
+  if (!isSettled || lossMsOf(standby) <= behindMaxMsOf(standby)) return undefined
+  return { Kind: 'copy-behind', Detail: shortDuration(Math.ceil(periodMsOf(standby) / 60_000) * 60e9) }
 }
 
 function plan(tx: ReadTx, { id }: VolumeStandby, nowMs: number): PlannedPromotion | VolumeCause {

@@ -1,14 +1,12 @@
 /* Warns of the stacks that ask for an automatic failover, and would not survive the loss of some host. */
 import type { Clock } from '#base/clock.js'
 import { groupBy } from '#base/group.js'
-import { asksForAutoPromotion } from '#model/data/auto-promotion.js'
-import { failoverOf } from '#model/data/failover.js'
+import { asksForFailover } from '#model/data/failover.js'
 import { isRebooting } from '#model/hosts/reboot.js'
 import { isPassingCause, type HostLoss } from '#model/monitoring/host-loss.js'
 import { describeOutcome, explainCause, listHosts } from '#model/monitoring/host-loss-text.js'
 import { isOpenProblem, serviceSubject, stackSubject, type Fault } from '#model/monitoring/problem.js'
 import { NodeState } from '#model/node.js'
-import type { Service } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { canForecast, forecastLosses, type Forecast } from './forecast.js'
@@ -20,11 +18,9 @@ import type { ReadTx } from '../store/store.js'
 
 const code = 'failover-incomplete'
 
-const asksForFailover = ({ spec }: Service): boolean => failoverOf(spec) === 'auto' || asksForAutoPromotion(spec.task)
-
 /** The keys of the stacks that ask for an automatic failover, and are not being deployed. */
 export function listAskingSubjects(view: ReadTx): string[] {
-  const asking = view.list('service').filter((service) => asksForFailover(service) && isMeantToRun(service))
+  const asking = view.list('service').filter((service) => asksForFailover(service.spec) && isMeantToRun(service))
   return [...groupBy(asking, subjectKeyOf)].flatMap(([key, own]) => {
     const services = [...own, ...view.servicesInStack(key)]
     const isChanging =

@@ -16,7 +16,7 @@ import { checkBackupLabels, checkBackupSecrets } from './backups.js'
 import { checkCanary } from './canaries.js'
 import type { Check, CheckContext, FormCheck } from './check.js'
 import { closedPortWarnings } from './rules/closed-ports.js'
-import { checkCopyLabels } from './copies.js'
+import { checkCopyLabels, failoverWarnings } from './copies.js'
 import { dockerSocketWarnings } from './docker-socket.js'
 import { withoutExternalVolumeLabels } from './external-volumes.js'
 import { checkFeatures, checkProxies, checkTiedNodes } from './features.js'
@@ -194,6 +194,7 @@ function lastingWarnings(
     ...routeWarnings(tx, spec),
     ...dockerSocketWarnings(tx, spec),
     ...followWarnings(tx, spec),
+    ...failoverWarnings(tx, spec),
   ]
 }
 

@@ -1,11 +1,16 @@
 import { invalid } from '#base/errors.js'
 import { atLargestScale } from '#model/services/autoscale.js'
-import { parseCopyLabels } from '#model/data/copy-labels.js'
+import { asksForAutoPromotion } from '#model/data/auto-promotion.js'
+import { CopyLabel, parseCopyLabels } from '#model/data/copy-labels.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { ServiceId } from '#model/ids.js'
+import type { ServiceSpec } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { forEach, type FormCheck } from './check.js'
 import { volumeOfMount } from '../data/rules/backup-plans.js'
+import { describeFewManagers } from '../data/rules/failover-policy.js'
+import type { ReadTx } from '../store/store.js'
 
 /** The standby copies that the labels of the spec's volumes ask for can be made. */
 export const checkCopyLabels: FormCheck = forEach(
@@ -26,3 +31,10 @@ export const checkCopyLabels: FormCheck = forEach(
       throw refuse('with the volume policy fresh, tasks do not follow a standby copy: use stay, or set copies=1')
   },
 )
+
+/** The plan of a stack says this itself, with each deployment. */
+export function failoverWarnings(tx: ReadTx, { labels, task }: ServiceSpec): string[] {
+  return asksForAutoPromotion(task) && !(stackLabel in labels)
+    ? describeFewManagers(tx, `${CopyLabel.promote}=auto`)
+    : []
+}

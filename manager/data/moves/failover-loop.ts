@@ -1,12 +1,11 @@
 import { messageOf } from '#base/errors.js'
-import { asFencedTask, failoverOf } from '#model/data/failover.js'
+import { asFencedTask, asksForFailover } from '#model/data/failover.js'
 import { describeUnasked, findNewerCopies } from '#model/data/volume-copy.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import type { PlannedPromotion } from '#model/data/volume-move.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { diskObstacleOf, NodeState } from '#model/node.js'
 import { isRebooting, rebootGraceMs } from '#model/hosts/reboot.js'
-import type { Service } from '#model/service.js'
 import { isFenced } from '#model/services/stop-on-disconnect.js'
 import { isPlaced } from '#model/task.js'
 import { findTrouble, nextEvacuationStep, startEvacuation } from './evacuations.js'
@@ -14,7 +13,7 @@ import { slotHasTask, groupsOn, groupWith } from './groups.js'
 import { hasGivenUpLastPass } from './interrupted-failovers.js'
 import { checkAutomaticPromotion, confirmStandbyPromotion, isPrimaryLost, switchToStandby } from './promotions.js'
 import type { StepDeps } from './steps.js'
-import { findFailoverObstacle, findManualCause, hasAutoLabels, listWriters } from '../rules/failover-policy.js'
+import { findFailoverObstacle, findManualCause, listWriters } from '../rules/failover-policy.js'
 import { explainWaitForHost, hasLastCopy } from '../rules/orderly-stops.js'
 import { stoppedAfterMs, stopsInMs, type Absence, type LeaseDeps } from '../../orchestrator/cut-off-tasks.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
@@ -166,9 +165,10 @@ function isInOutage(tx: ReadTx, standby: VolumeStandby, nowMs: number): boolean 
 function failoverAfterMs(tx: ReadTx, standby: VolumeStandby, nowMs: number, past: Absence): number {
   const { primaryId, volumes } = standby
   const { slots } = groupWith(groupsOn(tx, primaryId), volumes)
-  const asks = ({ spec }: Service): boolean => hasAutoLabels(spec) || failoverOf(spec) === 'auto'
   // Without a task that waits, the promotion would lose data for nothing.
-  const isAwaited = slots.some(({ service, slot }) => asks(service) && slotHasTask(tx, service.id, slot))
+  const isAwaited = slots.some(
+    ({ service, slot }) => asksForFailover(service.spec) && slotHasTask(tx, service.id, slot),
+  )
   if (!isAwaited || findManualCause(tx, slots)) return Infinity
   // A node that is ready stops its tasks when it is told to. One that flaps may be gone again in a moment.
   const trouble = findTrouble(tx, standby, nowMs)
@@ -177,7 +177,7 @@ function failoverAfterMs(tx: ReadTx, standby: VolumeStandby, nowMs: number, past
   if (writers.some(isPlaced) || explainWaitForHost(tx, standby) !== undefined) return Infinity
   // The containers have stopped. "skep node reboot" leaves volumes where they are, unless their host stays away.
   if (hasLastCopy(tx, standby)) return isRebooting(tx.get('node', primaryId)) ? rebootGraceMs : 0
-  if (findFailoverObstacle(tx, standby, slots)?.kind === 'unfenced') return Infinity
+  if (findFailoverObstacle(tx, standby, slots, nowMs) === 'unfenced') return Infinity
   // The failed move has seen the tasks stop, and the node may be back before the usual time is over.
   if (hasGivenUpLastPass(tx, standby)) return 0
   // A service without a fence, such as a job that has ended, had no task there: that would be an obstacle.

@@ -1,5 +1,5 @@
-import { behindMaxMs, failoverOf } from '#model/data/failover.js'
-import { goodCopyOf, promisedPeriodMsOf, type VolumeStandby } from '#model/data/volume-standby.js'
+import { asksForFailover } from '#model/data/failover.js'
+import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { isDownOrRemoved, NodeState } from '#model/node.js'
 import { ask, canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -12,25 +12,25 @@ import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
-import { asksForFences, findFencelessCause, listWriters } from '../rules/failover-policy.js'
+import { findManualCause, listWriters } from '../rules/failover-policy.js'
 import { mayGetFence } from '../rules/fences.js'
 
 export interface FenceDeps extends LoopDeps, Pick<StepDeps, 'askNode'> {}
 
 /** Changes of the store are collected for this long, and a node is asked about its fences this often. */
 const tickMs = 500
-/** A copy falls behind without a change of the store. */
+/** The users of a volume also change with its locations, which this loop does not follow. */
 const checkPeriodMs = 5_000
 
 /**
- * Keeps what `x-failover: true` needs before a node is lost. It gives the tasks of standby copies their fences while the
+ * Keeps what an automatic failover needs before a node is lost. It gives the tasks of standby copies their fences while the
  * swarm has enough managers, and takes them away otherwise. A fence counts once its node has confirmed it, and stops counting
  * before the node hears of its end. So the managers never rely on one that the node may lack.
  */
 class FenceLoop implements LoopHandler {
   readonly name = 'fences'
   private readonly fencedTaskIds = new Set<string>()
-  /** The services with the key, and the records that count as fenced. Without any, there is nothing to do. */
+  /** The services that ask for it, and the records that count as fenced. Without any, there is nothing to do. */
   private readonly involvedIds = new Set<string>()
   /** By the id of the node. */
   private readonly confirmations: Jobs<string>
@@ -49,7 +49,7 @@ class FenceLoop implements LoopHandler {
   reset(tx: ReadTx): void {
     this.fencedTaskIds.clear()
     this.involvedIds.clear()
-    for (const { id, spec } of tx.list('service')) this.noteInvolved(id, failoverOf(spec) === 'auto')
+    for (const { id, spec } of tx.list('service')) this.noteInvolved(id, asksForFailover(spec))
     for (const { id, fencedNodeId } of tx.list('volumeStandby')) this.noteInvolved(id, fencedNodeId !== undefined)
     for (const task of tx.list('task')) this.noteTask(task, true)
     this.isDue = true
@@ -61,7 +61,7 @@ class FenceLoop implements LoopHandler {
       this.noteTask(change.object, isThere)
       if (!change.object.spec.container?.mounts.length) return
     } else if (change.table === 'service')
-      this.noteInvolved(change.object.id, isThere && failoverOf(change.object.spec) === 'auto')
+      this.noteInvolved(change.object.id, isThere && asksForFailover(change.object.spec))
     else if (change.table === 'volumeStandby')
       this.noteInvolved(change.object.id, isThere && change.object.fencedNodeId !== undefined)
     else if (change.table !== 'node') return
@@ -69,7 +69,7 @@ class FenceLoop implements LoopHandler {
   }
 
   async run(): Promise<void> {
-    const { store, clock } = this.deps
+    const { store } = this.deps
     if (!this.isDue) return
     this.isDue = false
     const view = store.view()
@@ -78,12 +78,10 @@ class FenceLoop implements LoopHandler {
       const { primaryId, volumes } = standby
       groups.set(primaryId, groups.get(primaryId) ?? groupsOn(view, primaryId))
       const { slots } = groupWith(groups.get(primaryId) ?? [], volumes)
-      return { standby, slots, wantsFences: wantsFences(view, standby, slots) }
+      return { standby, wantsFences: wantsFences(view, standby, slots) }
     })
-    await batch(store, records, (tx, { standby: { id, primaryId }, slots, wantsFences: isWanted }) => {
-      if (tx.get('volumeStandby', id)?.primaryId !== primaryId) return
-      reconcileFences(tx, id, isWanted)
-      if (asksForFences(slots)) markIfFarBehind(tx, id, clock.nowMs())
+    await batch(store, records, (tx, { standby: { id, primaryId }, wantsFences: isWanted }) => {
+      if (tx.get('volumeStandby', id)?.primaryId === primaryId) reconcileFences(tx, id, isWanted)
     })
     const needed = new Set(
       records
@@ -101,7 +99,7 @@ class FenceLoop implements LoopHandler {
         this.confirmations.start(nodeId, nodeId)
         this.checkWithin(tickMs)
       }
-    if (records.some(({ slots }) => asksForFences(slots))) this.checkWithin(checkPeriodMs)
+    if (records.some((one) => one.wantsFences)) this.checkWithin(checkPeriodMs)
   }
 
   private checkWithin(delayMs: number): void {
@@ -131,7 +129,7 @@ class FenceLoop implements LoopHandler {
 /** Without a node for the copy, a fence would stop the tasks for nothing. */
 function wantsFences(tx: ReadTx, standby: VolumeStandby, slots: readonly BoundSlot[]): boolean {
   const hasCopy = standby.everyMs > 0 && (standby.targetId !== '' || goodCopyOf(standby) !== undefined)
-  return hasCopy && findFencelessCause(tx, slots) === undefined
+  return hasCopy && findManualCause(tx, slots) === undefined
 }
 
 const isDown = (tx: ReadTx, nodeId: string): boolean => isDownOrRemoved(tx.get('node', nodeId))
@@ -162,15 +160,7 @@ function removeFence(tx: WriteTx, taskId: string): void {
   tx.update('task', rest)
 }
 
-/** Only the time counts in which the primary is ready: afterwards its fences end the writes. */
-function markIfFarBehind(tx: WriteTx, standbyId: string, nowMs: number): void {
-  const standby = tx.get('volumeStandby', standbyId)
-  const copy = standby && isReady(tx, standby.primaryId) ? goodCopyOf(standby) : undefined
-  if (standby && copy && !copy.isFarBehind && nowMs - copy.momentMs > behindMaxMs(promisedPeriodMsOf(standby)))
-    tx.update('volumeStandby', { ...standby, last: { ...copy, isFarBehind: true } })
-}
-
-/** The loop behind the fences of `x-failover`. Start it while leading. */
+/** The loop behind the fences of automatic failovers. Start it while leading. */
 export function fenceLoop(deps: FenceDeps): StoreLoop {
   return new StoreLoop(deps, FenceLoop)
 }

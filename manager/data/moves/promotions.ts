@@ -5,7 +5,7 @@ import { volumeUserOf } from '#model/data/local-volumes.js'
 import type { PlannedPromotion, VolumeMove } from '#model/data/volume-move.js'
 import { generalStopCommand } from '#model/data/volume-backup.js'
 import { commandToRestoreElsewhere } from '#model/data/volume-copy.js'
-import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
+import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
 import { Availability, isDownOrRemoved, hasFailedDisk, NodeState, nodeName } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
@@ -20,6 +20,7 @@ import { findUncleanTarget } from './takeovers.js'
 import { relocateVolumes, type MoveDeps } from './transitions.js'
 import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import { findCopyObstacle } from '../rules/failover-policy.js'
 import { tasksUsingVolumes } from '../rules/moving-tasks.js'
 import { checkOrderlyStop, hasLastCopy } from '../rules/orderly-stops.js'
 import { findStopCommand } from '../rules/stop-command.js'
@@ -32,8 +33,6 @@ import { VolumeHomes } from '../rules/volume-homes.js'
 type AskingDeps = Pick<StepDeps, 'store' | 'clock' | 'askNode'>
 
 const describeTimeoutMs = 15_000
-/** An automatic promotion is agreed to for the loss that `--copy-every` suggests. The margin is for slow rounds. */
-const automaticOverdueMaxMs = 3_600_000
 
 /** Whether the volumes' node is down or was removed. */
 export function isPrimaryLost(tx: ReadTx, { primaryId }: VolumeStandby): boolean {
@@ -156,20 +155,17 @@ export async function confirmStandbyPromotion(
   return { ...planned, lostMs, momentMs: nowMs - lostMs }
 }
 
-/** Throws `conflict` if the loss is not the one that the label for automatic promotions has agreed to. */
+/** Throws `conflict` if the promotion would lose more than an automatic one may. */
 export function checkAutomaticPromotion(tx: ReadTx, standbyId: string, nowMs: number): void {
-  const { volumes, sourceName, downForMs } = planPromotion(tx, standbyId, nowMs)
+  const { volumes, sourceName } = planPromotion(tx, standbyId, nowMs)
   const standby = must(tx.get('volumeStandby', standbyId), 'it was planned')
   checkOrderlyStop(tx, standby)
-  if (!hasLastCopy(tx, standby) && nowMs - downForMs > copyOverdueAtMs(standby) + automaticOverdueMaxMs)
-    throw conflict(
-      `the standby copy of ${volumes.join(', ')} had been overdue for more than an hour when ${sourceName} went down. Bring that node back, or accept the loss of the later writes with "skep volume promote ${volumes[0]}"`,
-    )
-  if (standby.last?.isFarBehind && !hasLastCopy(tx, standby))
+  const obstacle = findCopyObstacle(tx, standby, nowMs)
+  if (obstacle === 'far-behind')
     throw conflict(
       `the standby copy of ${volumes.join(', ')} was far behind when ${sourceName} failed. Bring that node back, or accept the loss of the later writes with "skep volume promote ${volumes[0]}"`,
     )
-  if (standby.last?.isBeforeRestore)
+  if (obstacle === 'before-restore')
     throw conflict(
       `the standby copy of ${volumes.join(', ')} has the data that a restore has replaced. Bring ${sourceName} back, or use a backup with ${commandToRestoreElsewhere(volumes[0] ?? '')}`,
     )

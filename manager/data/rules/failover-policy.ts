@@ -1,13 +1,15 @@
-/* Decides which volumes fail over without being asked. */
+/* The one policy for failovers without a command, whether `x-failover: true` or `skep.promote=auto` asks for them. */
 import { asksForAutoPromotion, asksForManualPromotion } from '#model/data/auto-promotion.js'
-import { failoverManagersMin, failoverOf, listFailoverMounts } from '#model/data/failover.js'
+import { behindMaxMs, failoverManagersMin, failoverOf, listFailoverMounts } from '#model/data/failover.js'
 import { localVolumesOf } from '#model/data/local-volumes.js'
-import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
+import { goodCopyOf, promisedPeriodMsOf, type VolumeStandby } from '#model/data/volume-standby.js'
+import { NodeState } from '#model/node.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { isFenced, refusesFence, stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task } from '#model/task.js'
+import { hasLastCopy } from './orderly-stops.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** The slots of a group of volumes. */
@@ -15,47 +17,74 @@ type Users = readonly { service: Service }[]
 
 /**
  * - `manual`: nobody asks for an automatic failover, or a label overrules `x-failover`.
- * - `few-managers`: `x-failover` asks for it, and fences nothing until that has changed.
+ * - `few-managers`: somebody asks for it, but the leader fences and promotes nothing until the swarm has three.
  */
 export type ManualCause = 'manual' | 'few-managers'
 
-/**
- * - `unfenced`: a task may go on writing on the node. Without `task`, the node has yet to confirm its fences.
- * - `far-behind`, `before-restore`: the copy would lose more than was agreed to.
- */
-export interface FailoverObstacle {
-  kind: ManualCause | 'no-copy' | 'unfenced' | 'far-behind' | 'before-restore'
-  task?: Task
-}
+export type CopyObstacle = 'far-behind' | 'before-restore'
+
+/** `unfenced`: a task may go on writing on the node, or the node has yet to confirm its fences. */
+export type FailoverObstacle = ManualCause | 'no-copy' | 'unfenced' | CopyObstacle
+
+/** No leader marks a copy while the managers are away. If its primary is found down this much too late, it counts as marked. */
+const unwatchedMaxMs = 3_600_000
 
 export function countManagers(tx: ReadTx): number {
   return tx.list('node').filter(({ managerStatus }) => managerStatus).length
 }
 
-/** Whether the service's own labels ask for an automatic failover. They hold with any number of managers. */
-export function hasAutoLabels({ task }: ServiceSpec): boolean {
-  return asksForAutoPromotion(task) && stopOnDisconnectMs(task) !== undefined
-}
-
-/** Whether `x-failover: true` holds for the volumes of these slots, whatever the swarm is like. */
-export function asksForFences(users: Users): boolean {
+/**
+ * Whether these slots want their volumes to fail over by themselves, whatever the swarm is like. A label names its volume,
+ * so it counts for more than the key, which is only a default.
+ */
+export function wantsAutomaticFailover(users: Users): boolean {
   const specs = users.map(({ service }) => service.spec)
-  const isOverruled = (spec: ServiceSpec): boolean =>
+  if (specs.some(({ task }) => asksForAutoPromotion(task))) return true
+  const overrulesKey = (spec: ServiceSpec): boolean =>
     asksForManualPromotion(spec.task) || refusesFence(spec.task) || Boolean(clusterOf(spec))
   return (
-    specs.some((spec) => failoverOf(spec) === 'auto' && listFailoverMounts(spec).length > 0) && !specs.some(isOverruled)
+    specs.some((spec) => failoverOf(spec) === 'auto' && listFailoverMounts(spec).length > 0) &&
+    !specs.some(overrulesKey)
   )
 }
 
-/** Why `x-failover` fences no task of these slots on the node. Undefined if it does. */
-export function findFencelessCause(tx: ReadTx, users: Users): ManualCause | undefined {
-  if (!asksForFences(users)) return 'manual'
+/** Why the volumes of these slots wait for a command, and the leader fences no task of them. Undefined if it does. */
+export function findManualCause(tx: ReadTx, users: Users): ManualCause | undefined {
+  if (!wantsAutomaticFailover(users)) return 'manual'
   return countManagers(tx) < failoverManagersMin ? 'few-managers' : undefined
 }
 
-/** Why the volumes of these slots on the node wait for a command. Undefined if their failover is meant to be automatic. */
-export function findManualCause(tx: ReadTx, users: Users): ManualCause | undefined {
-  return users.some(({ service }) => hasAutoLabels(service.spec)) ? undefined : findFencelessCause(tx, users)
+/** A note for whoever asks with this key or label in a swarm that has too few managers. Otherwise empty. */
+export function describeFewManagers(tx: ReadTx, setting: string): string[] {
+  const managers = countManagers(tx)
+  if (managers >= failoverManagersMin) return []
+  return [
+    `${setting} needs three managers, and the swarm has ${managers}. Until it has three, nothing fails over by itself, and only tasks with --stop-on-disconnect are fenced. The third one turns that on, without a deployment or a restart.`,
+  ]
+}
+
+/** How much older than its primary's last writes the copy may be. */
+export function behindMaxMsOf(standby: VolumeStandby): number {
+  return behindMaxMs(promisedPeriodMsOf(standby))
+}
+
+/** Whether the copy has to get the mark `isFarBehind`. Only a primary that is ready counts: fences end the writes of others. */
+export function hasFallenBehind(tx: ReadTx, standby: VolumeStandby, nowMs: number): boolean {
+  const copy = tx.get('node', standby.primaryId)?.status.state === NodeState.ready ? goodCopyOf(standby) : undefined
+  return copy !== undefined && !copy.isFarBehind && nowMs - copy.momentMs > behindMaxMsOf(standby)
+}
+
+/** Why the copy would lose more than an automatic failover may. Undefined if it would not, or there is none. */
+export function findCopyObstacle(tx: ReadTx, standby: VolumeStandby, nowMs: number): CopyObstacle | undefined {
+  const copy = goodCopyOf(standby)
+  if (!copy || hasLastCopy(tx, standby)) return undefined
+  if (copy.isBeforeRestore) return 'before-restore'
+  const primary = tx.get('node', standby.primaryId)
+  // A node's record changes when it is found down, and perhaps later.
+  const lostAtMs =
+    primary && primary.status.state !== NodeState.ready ? Math.min(nowMs, primary.meta.updatedAtMs) : nowMs
+  const isUnwatched = lostAtMs - copy.momentMs > behindMaxMsOf(standby) + unwatchedMaxMs
+  return copy.isFarBehind || isUnwatched ? 'far-behind' : undefined
 }
 
 /** The tasks on the primary that use the volumes and may run, as far as the managers have been told. */
@@ -73,16 +102,18 @@ export function listWriters(tx: ReadTx, { primaryId, volumes, last }: VolumeStan
  * Why the leader would not promote the copy by itself if its primary were lost now, or does not if it is. `users` are the
  * slots of `groupWith(groupsOn(tx, primaryId), volumes)`. `planPromotion` has the conditions that also bind a user.
  */
-export function findFailoverObstacle(tx: ReadTx, standby: VolumeStandby, users: Users): FailoverObstacle | undefined {
+export function findFailoverObstacle(
+  tx: ReadTx,
+  standby: VolumeStandby,
+  users: Users,
+  nowMs: number,
+): FailoverObstacle | undefined {
   const cause = findManualCause(tx, users)
-  if (cause) return { kind: cause }
-  const copy = goodCopyOf(standby)
-  if (!copy) return { kind: 'no-copy' }
-  const task = listWriters(tx, standby).find((one) => !isFenced(one))
-  if (task) return { kind: 'unfenced', task }
+  if (cause) return cause
+  if (!goodCopyOf(standby)) return 'no-copy'
+  if (!listWriters(tx, standby).every(isFenced)) return 'unfenced'
   // The records of tasks that were given up do not last, so their absence proves nothing.
-  const hasLabels = users.every(({ service }) => stopOnDisconnectMs(service.spec.task) !== undefined)
-  if (!hasLabels && standby.fencedNodeId !== standby.primaryId) return { kind: 'unfenced' }
-  if (copy.isBeforeRestore) return { kind: 'before-restore' }
-  return copy.isFarBehind ? { kind: 'far-behind' } : undefined
+  const stopThemselves = users.every(({ service }) => stopOnDisconnectMs(service.spec.task) !== undefined)
+  if (!stopThemselves && standby.fencedNodeId !== standby.primaryId) return 'unfenced'
+  return findCopyObstacle(tx, standby, nowMs)
 }

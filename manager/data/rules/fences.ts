@@ -5,12 +5,12 @@ import type { Task } from '#model/task.js'
 import type { ReadTx } from '../../store/store.js'
 
 /**
- * Whether `x-failover` may fence the task. Its service says so, because the key changes without a new task. A one-off
- * goes by the service that it is made from.
+ * Whether the leader may fence the task. Its service says so, because the key and the label change without a new task. A
+ * one-off goes by the service that it is made from.
  */
 export function mayGetFence(tx: ReadTx, { serviceId, serviceAnnotations, spec }: Task): boolean {
-  const labels = tx.get('service', oneOffServiceId(serviceAnnotations) ?? serviceId)?.spec.labels
-  return labels !== undefined && takesFence({ labels, task: spec })
+  const service = tx.get('service', oneOffServiceId(serviceAnnotations) ?? serviceId)
+  return service !== undefined && takesFence(service.spec, spec)
 }
 
 /** The fence of a task that is about to be assigned to the node. That node will never know the task without it. */

@@ -17,6 +17,7 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 import { groupsOn, groupWith } from '../../data/moves/groups.js'
 import { sendImages, type ImageTarget } from '../../data/moves/images.js'
 import { listLeavingSlots } from '../../data/moves/stack-standbys.js'
+import { hasFallenBehind } from '../../data/rules/failover-policy.js'
 import { isPausing } from '../../data/rules/moving-volumes.js'
 import { isLastCopyDue } from '../../data/rules/orderly-stops.js'
 
@@ -135,7 +136,20 @@ class StandbyLoop implements LoopHandler {
     await batch(store, store.view().list('volumeStandby').filter(isLate), (tx, { id }) =>
       changeStandby(tx, id, (record) => (isLate(record) ? { isOverdue: true } : {})),
     )
+    await this.markFarBehind()
     this.runRounds(store.view())
+  }
+
+  /** Every copy gets the mark, because a user may ask for its automatic failover after its primary is lost. */
+  private async markFarBehind(): Promise<void> {
+    const { store, clock } = this.deps
+    const view = store.view()
+    const behind = view.list('volumeStandby').filter((record) => hasFallenBehind(view, record, clock.nowMs()))
+    await batch(store, behind, (tx, { id }) =>
+      changeStandby(tx, id, ({ last, ...record }) =>
+        last && hasFallenBehind(tx, { ...record, last }, clock.nowMs()) ? { last: { ...last, isFarBehind: true } } : {},
+      ),
+    )
   }
 
   private async plan(): Promise<void> {

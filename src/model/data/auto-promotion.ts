@@ -2,7 +2,7 @@ import { invalid } from '#base/errors.js'
 import type { Labels } from './backup-labels.js'
 import { CopyLabel } from './copy-labels.js'
 import type { TaskSpec } from '../service.js'
-import { stopOnDisconnectMs } from '../services/stop-on-disconnect.js'
+import { refusesFence } from '../services/stop-on-disconnect.js'
 
 const label = `${CopyLabel.promote}=auto`
 
@@ -21,16 +21,13 @@ export function asksForManualPromotion(task: TaskSpec): boolean {
 
 /** Throws `invalid` if the task could go on writing on a node that is cut off, after its copy was promoted. */
 export function checkAutoPromotion(task: TaskSpec): void {
-  if (asksForAutoPromotion(task) && stopOnDisconnectMs(task) === undefined)
+  if (asksForAutoPromotion(task) && refusesFence(task))
     throw invalid(
-      `the volume label ${label} needs --stop-on-disconnect, because a node that is cut off may still be writing: add --stop-on-disconnect 30s, or remove the label`,
+      `the volume label ${label} does not go with --stop-on-disconnect 0, because a node that is cut off would go on writing: remove one of the two`,
     )
 }
 
 /** Throws `invalid` for the label on a volume itself, where it would have no effect. */
 export function refuseAutoPromotion(volume: string, labels: Labels | undefined): void {
-  if (isAutomatic(labels))
-    throw invalid(
-      `volume ${volume}: the label ${label} belongs into the --mount of a service that has --stop-on-disconnect`,
-    )
+  if (isAutomatic(labels)) throw invalid(`volume ${volume}: the label ${label} belongs into the --mount of a service`)
 }

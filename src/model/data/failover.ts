@@ -1,6 +1,7 @@
 /*
- * A file's `x-failover` is a label of its services. It gives defaults to the labels for standby copies and to
- * `--stop-on-disconnect`. The leader derives them, so a change of the key or of the managers restarts no task.
+ * A file's `x-failover` is a label of its services. It gives their volumes standby copies, and with `true` it asks for
+ * their automatic failover, as the volume label `skep.promote=auto` does. The leader derives copies and fences from that,
+ * so a change of the key, the label or the managers restarts no task.
  */
 import type { MountSpec } from '../containers/container-spec.js'
 import { UpdateOrder, type ServiceSpec } from '../service.js'
@@ -9,6 +10,7 @@ import { stopOnDisconnectLabel } from '../services/stop-on-disconnect.js'
 import { failoverSettings } from '../settings/failover-settings.js'
 import { valueOf } from '../settings/setting.js'
 import type { Task } from '../task.js'
+import { asksForAutoPromotion } from './auto-promotion.js'
 import { CopyLabel } from './copy-labels.js'
 import { localVolumeMounts } from './local-volumes.js'
 import { volumePolicyOf } from './volume-policy.js'
@@ -24,6 +26,11 @@ export const failoverEveryMs = 10_000
 /** What the service's file asks for. */
 export function failoverOf({ labels }: Pick<ServiceSpec, 'labels'>): FailoverMode | undefined {
   return valueOf(failoverSettings.mode, labels)
+}
+
+/** Whether the service asks for an automatic failover, in either way. Other labels may overrule the key. */
+export function asksForFailover(spec: Pick<ServiceSpec, 'labels' | 'task'>): boolean {
+  return failoverOf(spec) === 'auto' || asksForAutoPromotion(spec.task)
 }
 
 /** Whether the service's tasks can go on with a copy. Clusters have their own failover, and caches start empty. */
@@ -50,17 +57,17 @@ export function listFailoverMounts(spec: ServiceSpec): MountSpec[] {
   return localVolumeMounts(spec.task).filter((mount) => !isOptedOut(mount))
 }
 
-/** How much older than the node's last writes a copy may be that `x-failover` promotes unasked. */
+/** How much older than the node's last writes a copy may be that is promoted unasked. */
 export function behindMaxMs(everyMs: number): number {
   return Math.max(120_000, 3 * everyMs)
 }
 
-/** The next task of the service, with the fence that `x-failover: true` gives it. */
+/** The next task of the service, with the fence that an automatic failover gives it. */
 export function asFencedTask(spec: ServiceSpec): Pick<Task, 'spec' | 'fence'> {
   return { spec: spec.task, ...(takesFence(spec) && { fence: { version: 0, isConfirmed: true } }) }
 }
 
-/** Whether `x-failover` may fence the service's tasks. Their own label overrules it. */
-export function takesFence(spec: Pick<ServiceSpec, 'labels' | 'task'>): boolean {
-  return failoverOf(spec) === 'auto' && spec.task.container?.labels[stopOnDisconnectLabel] === undefined
+/** Whether the leader may fence a task of the service. The task's own `--stop-on-disconnect` comes first. */
+export function takesFence(spec: Pick<ServiceSpec, 'labels' | 'task'>, task = spec.task): boolean {
+  return asksForFailover(spec) && task.container?.labels[stopOnDisconnectLabel] === undefined
 }

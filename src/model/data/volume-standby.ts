@@ -34,7 +34,7 @@ export interface VolumeStandby {
   restoredAtMs?: number
   /** Set from a round whose freeze ran into its limit until the next good one. */
   overrun?: FreezeOverrun
-  /** The primary, while `x-failover` has fenced all tasks that use the volumes there. It outlasts the records of those tasks. */
+  /** The primary, while all tasks that use the volumes there are fenced. It outlasts the records of those tasks. */
   fencedNodeId?: NodeId
 }
 
@@ -60,7 +60,7 @@ export interface StandbyCopy {
   hostStopId?: string
   /** Set if a volume has been restored since, so that a promotion would undo the restore. */
   isBeforeRestore?: boolean
-  /** Set if the primary has worked on for so long after this copy that `x-failover` does not promote it unasked. */
+  /** Set if the primary has worked on for so long after this copy that it is not promoted unasked. */
   isFarBehind?: boolean
   /** What the last full comparison has found, and repaired, that earlier rounds had missed. */
   mismatch?: string

@@ -100,10 +100,13 @@ const causeTexts: Record<LossCauseKind, (words: CauseWords) => [reason: string, 
     `${host} has yet to confirm that it stops the task when it is cut off`,
     'Wait a moment.',
   ],
-  'copy-behind': ({ name, cause }) => [
-    `the standby copy of ${name} is too old to take over unasked`,
-    `See "skep volume copies ${cause.Name}".`,
-  ],
+  'copy-behind': ({ name, cause: { Name, Detail: period } }) =>
+    period === undefined
+      ? [`the standby copy of ${name} is too old to take over unasked`, `See "skep volume copies ${Name}".`]
+      : [
+          `the standby copies of ${name} take so long that each gets too old to take over unasked`,
+          `Accept a greater loss with the volume label skep.copy-every=${period}, or make the copies faster.`,
+        ],
   'copy-unusable': ({ name, cause }) => [
     `no standby copy of ${name} could take over${cause.Detail === undefined ? '' : ` (${cause.Detail})`}`,
     `See "skep volume copies ${cause.Name}".`,
@@ -164,7 +167,7 @@ export function explainCause(subject: LossSubject, { Hosts }: HostLoss, cause: L
     stack: isStack ? subject.Name : undefined,
     turnOn: isStack
       ? 'Deploy the stack with "x-failover: true" at the top of its file.'
-      : 'Give the volume the labels skep.copies=2 and skep.promote=auto, and the service --stop-on-disconnect.',
+      : 'Give the volume the labels skep.copies=2 and skep.promote=auto.',
   })
   const state = cause.Kind === 'address' ? 'gets no visitors' : cause.IsUncertain ? 'may stay down' : 'stays down'
   return [`${withoutStack(subject.Name, cause.Service)} ${state}: ${reason}.`, remedy]

@@ -51,9 +51,12 @@ export interface LossCause {
   Name?: string
   /** The only node that could take the task, because it has the standby copy. */
   Host?: string
-  /** The error of the copy, the refusal of the scheduler, the service without a fence, or the service's other directories. */
+  /**
+   * The error of the copy, the period that slow copies can keep, the refusal of the scheduler, the service without a fence,
+   * or the service's other directories.
+   */
   Detail?: string
-  /** Several tasks would compete for the room, so it depends on their order whether this one gets it. */
+  /** It depends on the order of tasks that compete for room, or on the age that a slow copy has at the time. */
   IsUncertain?: true
 }
 

@@ -16,7 +16,7 @@ export interface LeaseTerms {
 /** Older nodes have no leases. */
 export const leasesSince = '0.6.0'
 
-/** For the fence of `x-failover`. It outlasts an election, and a node's search for another manager. */
+/** For the fence of an automatic failover. It outlasts an election, and a node's search for another manager. */
 export const failoverLease: LeaseTerms = { durationMs: 30_000, stopEarlyMs: 6_000 }
 
 /** The leader waits so much longer: for clocks whose rates differ, and for a host that is too busy to kill at once. */

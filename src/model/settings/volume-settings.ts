@@ -23,7 +23,6 @@ import {
   parseCopyEveryMs,
   parseStandbyPromotion,
 } from '../data/copy-labels.js'
-import { takesFence } from '../data/failover.js'
 
 /** They may be wrong while the schedule is off. Otherwise `parseBackupLabels` refuses them together. */
 const backupOption = {
@@ -130,9 +129,7 @@ export const volumeSettings = {
     help: '`auto` or `manual` [failover](failover.md#automatic-failover), for the volume of a service',
     parse: parseStandbyPromotion,
     respell: lowerCase,
-    check(spec) {
-      if (!takesFence(spec)) checkAutoPromotion(spec.task)
-    },
+    check: ({ task }) => checkAutoPromotion(task),
     // It holds for all volumes of the task.
     warn: (mode, { task }) => (mode === 'auto' && mountsWithCopies(task).length === 0 ? needsCopy : undefined),
     lost: (old, next) => (old === 'auto' && next !== 'auto' ? ['the automatic failover'] : []),

@@ -19,7 +19,7 @@ const patiently = { timeoutMs: 100_000, everyMs: 500 }
 const volumes = ['shop_rows', 'shop_uploads']
 
 /**
- * A database and its uploads fail over one by one between the workers h2 and h3. Their standby copies are so rare that
+ * A database and its uploads fail over one by one between h2 and h3. Their standby copies are so rare that
  * they never have the latest row. Each test goes on where the one before has ended.
  */
 describe('the last writes of a host', function () {
@@ -30,7 +30,7 @@ describe('the last writes of a host', function () {
   let manager: LabHost
   let home: LabHost
   let snapshotId = ''
-  const otherWorker = (host: LabHost): LabHost => lab.host(5 - host.n)
+  const otherHost = (host: LabHost): LabHost => lab.host(5 - host.n)
 
   const query = (sql: string, stack = 'shop'): Promise<string> =>
     manager.skep('service', 'exec', `${stack}_db`, 'psql', '-h', '127.0.0.1', '-Atc', sql)
@@ -52,7 +52,7 @@ describe('the last writes of a host', function () {
   async function waitForCopies(): Promise<void> {
     const areCopied = async (): Promise<boolean> => {
       const statuses = await manager.getJson<VolumeStatusJson[]>('/skep/v1/volume-statuses')
-      return statuses.filter(({ Standby }) => Standby?.LastNode === otherWorker(home).name).length === volumes.length
+      return statuses.filter(({ Standby }) => Standby?.LastNode === otherHost(home).name).length === volumes.length
     }
     await eventually('both volumes have a standby copy', areCopied, patiently)
   }
@@ -64,7 +64,7 @@ describe('the last writes of a host', function () {
   /** The stack has gone on elsewhere with the order, and the returned host's old copies expire without a warning. */
   async function assertHandedOver(orders: string): Promise<void> {
     const former = home
-    home = otherWorker(former)
+    home = otherHost(former)
     await waitUntilRunsOn(home)
     assert.equal(await listOrders(), orders)
     const moves = await manager.getJson<VolumeMoveJson[]>('/skep/v1/volume-moves')
@@ -82,7 +82,7 @@ describe('the last writes of a host', function () {
 
   before(async () => {
     systemd = new HostsWithSystemd()
-    lab = await startSwarm({ hosts: 3, managers: 1, heartbeat: '3s', daemon: systemd.daemon })
+    lab = await startSwarm({ hosts: 3, managers: 3, heartbeat: '3s', daemon: systemd.daemon })
     manager = lab.host(1)
     home = lab.host(2)
     const archive = join(lab.folder, 'postgres.tar')
@@ -91,8 +91,7 @@ describe('the last writes of a host', function () {
     const labels = { 'skep.copies': '2', 'skep.promote': 'auto', 'skep.copy-every': '1h' }
     const common = {
       image: 'postgres',
-      labels: { 'skep.stop-on-disconnect': '30s' },
-      deploy: { placement: { constraints: ['node.role==worker'] }, restart_policy: { delay: '200ms' } },
+      deploy: { placement: { constraints: ['node.hostname!=h1'] }, restart_policy: { delay: '200ms' } },
     }
     const idle = { entrypoint: ['sleep', '1d'], stop_signal: 'SIGKILL', healthcheck: { disable: true }, user: 'root' }
     const services = {
@@ -135,7 +134,7 @@ describe('the last writes of a host', function () {
     snapshotId = must(/\b[0-9a-f]{12}\b/.exec(await manager.skep('stack', 'snapshot', 'shop'))?.[0], 'it has an id')
     await query("insert into orders values ('honey')")
     await powerCut(lab, home)
-    await waitUntilRunsOn(otherWorker(home))
+    await waitUntilRunsOn(otherHost(home))
     assert.equal(await listOrders(), 'apples bread')
     await waitForProblem(manager, 'shop', 'volume-move', /shop_\w+, shop_\w+ .* has lost up to/)
     assert.equal((await listFindings(manager, 'shop', 'volume-move')).length, 1)

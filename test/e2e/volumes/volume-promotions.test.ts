@@ -170,7 +170,10 @@ describe('standby copies on btrfs in a swarm of three managers, with PostgreSQL 
     it('promotes by itself, after the node that is cut off has stopped its task', async () => {
       const mount = ['src=pgdata,dst=/data', ...standbyOptions, 'volume-label=skep.promote=auto'].join(',')
       const update = ['service', 'update', '--mount-add', mount, '--stop-grace-period', '5s']
-      assert.match((await manager.trySkep(...update, 'db')).stderr, /needs --stop-on-disconnect/)
+      assert.match(
+        (await manager.trySkep(...update, '--stop-on-disconnect', '0s', 'db')).stderr,
+        /does not go with --stop-on-disconnect 0/,
+      )
       await manager.skep(...update, '--stop-on-disconnect', '10s', 'db')
       await waitForCopy(database, other)
       home.cutOff()

@@ -49,7 +49,10 @@ describe('a simulated swarm', () => {
     lifeTimeoutMs,
   )
 
-  it('promotes a copy by itself only after the node that is cut off has stopped its task', promotesAfterStop)
+  it('promotes a copy by itself only after the node that is cut off has stopped its task', () =>
+    promotesAfterStop({ 'skep.stop-on-disconnect': '30s' }))
+
+  it('fences a task that has only the label for that promotion', () => promotesAfterStop({}))
 
   it('shows an acknowledged change on every manager, or fails on a leader that was replaced', readsAtReplacedLeader)
 

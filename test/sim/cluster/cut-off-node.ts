@@ -11,13 +11,13 @@ import type { SimHost } from './host.js'
 
 /** Runs a service of one task on a worker, cuts that worker off, and goes on with `story`. */
 async function cutOff(
-  { restart, ...over }: Partial<ContainerSpec> & { restart?: RestartPolicy },
+  { restart, managers = 1, ...over }: Partial<ContainerSpec> & { restart?: RestartPolicy; managers?: number },
   story: (cluster: SimCluster, host: SimHost, runsOn: () => string) => Promise<void>,
 ): Promise<void> {
   const cluster = new SimCluster(1)
   const runsOn = (): string => cluster.containers.all.map(({ host }) => host).join()
   try {
-    await cluster.found(1, 2)
+    await cluster.found(managers, 2)
     const placement = { constraints: ['node.role==worker'], preferences: [], maxReplicas: 0, platforms: [] }
     const container = containerSpec({ image: 'stubborn:1', ...over })
     const task = taskSpec({ container, placement, ...(restart && { restart }) })
@@ -34,8 +34,10 @@ async function cutOff(
       cluster.hosts.find(({ name }) => name === runsOn()),
       'a host has the task',
     )
-    cluster.wire.cut(host.name, 'n1')
-    cluster.wire.cut('n1', host.name)
+    for (const { name } of cluster.hosts.slice(0, managers)) {
+      cluster.wire.cut(host.name, name)
+      cluster.wire.cut(name, host.name)
+    }
     await story(cluster, host, runsOn)
   } finally {
     cluster.end()
@@ -129,7 +131,7 @@ export function stopsOnDisconnect(): Promise<void> {
  * Throws unless the standby copy takes over after the task has stopped, the failover gets its verdict through a change of
  * leader, and the node then sets its data aside.
  */
-export function promotesAfterStop(): Promise<void> {
+export function promotesAfterStop(containerLabels: Record<string, string>): Promise<void> {
   const labels = { [CopyLabel.copies]: '2', [CopyLabel.promote]: 'auto' }
   const mounts: ContainerSpec['mounts'] = [
     {
@@ -141,11 +143,14 @@ export function promotesAfterStop(): Promise<void> {
       volume: { noCopy: false, subpath: '', labels },
     },
   ]
-  return cutOff({ mounts, labels: { [stopOnDisconnectLabel]: '30s' } }, async (cluster, host, runsOn) => {
+  return cutOff({ mounts, labels: containerLabels, managers: 3 }, async (cluster, host, runsOn) => {
     await cluster.until('the task runs elsewhere', 120_000, () => runsOn() !== '' && runsOn() !== host.name)
     const readVerdict = () => cluster.leader?.store.view().list('volumeMove')[0]?.verdicts?.list[0]?.verdict
     assert.deepEqual(readVerdict(), {})
-    const leader = must(cluster.hosts[0], 'the first host is the manager')
+    const leader = must(
+      cluster.hosts.find(({ manager }) => manager?.isLeader),
+      'a manager leads',
+    )
     leader.kill()
     leader.start()
     await cluster.until('the next leader proves that the service works', 60_000, () => Boolean(readVerdict()?.proof))

@@ -181,7 +181,7 @@ describe('a deployment that the managers apply', () => {
 
   for (const labels of [
     'skep.copies: "3"',
-    'skep.copies: "2", skep.promote: auto',
+    'skep.promote: auto',
     'skep.backup.shedule: "@daily"',
     'skep.backup.schedule: "@daily", skep.backup.to: /b, skep.backup.secret: absent',
   ])

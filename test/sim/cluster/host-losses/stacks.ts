@@ -5,6 +5,12 @@ import { defaultUpdateConfig } from '#model/defaults.js'
 import { serviceSpec as serviceSchema, type ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 
+const ownFences: Record<string, string>[] = [
+  {},
+  { 'skep.stop-on-disconnect': '15s' },
+  { 'skep.stop-on-disconnect': '30s' },
+]
+
 export interface SeededStack {
   name: string
   hasDefaults: boolean
@@ -61,8 +67,7 @@ export class StackDrawer {
       'rows',
       failover === 'labels' ? { ...copies, [CopyLabel.promote]: this.isOneIn(5) ? 'manual' : 'auto' } : {},
     )
-    const fence: Record<string, string> =
-      failover === 'labels' ? { 'skep.stop-on-disconnect': this.pick(['15s', '30s']) } : {}
+    const fence: Record<string, string> = failover === 'labels' ? this.pick(ownFences) : {}
     const shapes: Record<string, Shape | false> = {
       db: !this.isOneIn(5) && { mounts: [rows], containerLabels: fence },
       web: this.drawWeb(),

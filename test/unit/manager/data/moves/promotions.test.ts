@@ -6,6 +6,7 @@ import { lostSecondsOf } from '#model/data/volume-move.js'
 import type { NodeId } from '#model/ids.js'
 import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
+import { testNode } from '#test/support/cluster/manager-loops.js'
 import type { MoveFixture, Settings } from './fixture.js'
 import { StandbyFixture, twoCopies, withLabels } from '../../volume-copies/standby/fixture.js'
 
@@ -232,7 +233,10 @@ describe('the promotion of a standby copy', () => {
 })
 
 describe('the automatic promotion of a standby copy', () => {
-  beforeEach(start)
+  beforeEach(async () => {
+    await start()
+    await standby.setManagers(3)
+  })
   afterEach(() => standby[Symbol.asyncDispose]())
 
   /** With the default grace period and the margin, the task may take 60 s to stop. */
@@ -248,8 +252,11 @@ describe('the automatic promotion of a standby copy', () => {
     assert.deepEqual([swarm.moves.map(({ cause }) => cause), swarm.nodesOf('db')], [['auto-promote'], ['n2']])
   }
 
-  it('is refused without --stop-on-disconnect, and with a wrong value', async () => {
-    await assert.rejects(swarm.deploy('db', stopping('auto', '0')), /skep.promote=auto needs --stop-on-disconnect/)
+  it('is refused with --stop-on-disconnect 0, and with a wrong value', async () => {
+    await assert.rejects(
+      swarm.deploy('db', stopping('auto', '0')),
+      /skep.promote=auto does not go with --stop-on-disconnect 0/,
+    )
     await assert.rejects(swarm.deploy('db', stopping('yes')), /use auto or manual/)
   })
 
@@ -507,6 +514,12 @@ describe('the automatic promotion of a standby copy', () => {
 
   it('waits for a node that is removed while it runs', async () => {
     await standby.deploy(stopping('auto'))
+    await swarm.manager.store.update((tx) => {
+      const { managerStatus, ...first } = must(tx.get('node', 'n1'), 'it exists')
+      tx.update('node', first)
+      const third = { ...testNode('n4'), managerStatus: must(managerStatus, 'it is a manager') }
+      tx.create('node', { ...third, spec: { ...third.spec, availability: 'drain' } })
+    })
     await swarm.control.removeNode('n1', true)
     await assertPromotedAfterAMinute()
   })

@@ -14,6 +14,7 @@ import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
+import { serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import type { MoveFixture, Settings } from './fixture.js'
 import { StandbyFixture, twoCopies, withLabels } from '../../volume-copies/standby/fixture.js'
 
@@ -33,17 +34,9 @@ describe('x-failover', () => {
       return tasks.flatMap(({ id, fence }) => (fence ? { taskId: id, version: fence.version } : []))
     }
     swarm.manager.askNode = nodesAnswering(questions.fences, listFences, swarm.manager.askNode)
-    await setManagers(3)
+    await standby.setManagers(3)
   })
   afterEach(() => standby[Symbol.asyncDispose]())
-
-  async function setManagers(count: number): Promise<void> {
-    for (const n of [1, 2, 3])
-      await swarm.manager.setNode(`n${n}`, ({ managerStatus: _, ...node }) => ({
-        ...node,
-        ...(n <= count && { managerStatus: { raftId: n, address: '', leader: n === 1, reachability: 'reachable' } }),
-      }))
-  }
 
   const inShop = (mode: string | undefined, settings: Settings): Settings => ({
     ...settings,
@@ -90,7 +83,7 @@ describe('x-failover', () => {
   })
 
   it('is a warning on a single host, and no problem', async () => {
-    await setManagers(1)
+    await standby.setManagers(1)
     await deploy('auto')
     await swarm.manager.store.update((tx) => ['n2', 'n3'].forEach((id) => tx.remove('node', id)))
     await standby.pass(5_000)
@@ -111,14 +104,14 @@ describe('x-failover', () => {
   })
 
   it('follows the number of managers without a new task', async () => {
-    await setManagers(2)
+    await standby.setManagers(2)
     await deploy('auto')
     const ids = placed().map(({ id }) => id)
     assert.deepEqual([standby.holders, fenced()], [['n2'], []])
-    await setManagers(3)
+    await standby.setManagers(3)
     await standby.pass(3_000)
     assert.deepEqual(fenced(), ['db', 'web'])
-    await setManagers(2)
+    await standby.setManagers(2)
     await standby.pass(3_000)
     assert.deepEqual(
       placed().map(({ id, fence }) => fence ?? id),
@@ -139,11 +132,11 @@ describe('x-failover', () => {
   })
 
   it('promotes nothing of a node that was lost before the third manager came', async () => {
-    await setManagers(2)
+    await standby.setManagers(2)
     await deploy('auto')
     await lose()
     await swarm.manager.store.update((tx) => tx.tasksByNode('n1').forEach(({ id }) => tx.remove('task', id)))
-    await setManagers(3)
+    await standby.setManagers(3)
     await standby.pass(120_000)
     assert.deepEqual(moved(), [])
   })
@@ -220,11 +213,133 @@ describe('x-failover', () => {
       assert.deepEqual(ofStack?.copies, [{ volume: 'data', source: 'n1' }])
     })
 
-  it('lets the labels for an automatic failover hold with one manager', async () => {
-    await setManagers(1)
-    await deploy('auto', { db: withFence({ ...twoCopies, 'skep.promote': 'auto' }, '30s') })
-    await lose()
-    assert.deepEqual(moved(), ['auto-promote data'])
+  describe('asked for by the label skep.promote=auto', () => {
+    const auto = { ...twoCopies, 'skep.promote': 'auto' }
+    const deployLabel = async (db = withLabels(auto)): Promise<void> => {
+      await swarm.deploy('db', inShop(undefined, db))
+      await standby.pass(70_000)
+    }
+    const warn = (): string => {
+      const view = swarm.manager.store.view()
+      const forecast = finishSteps(forecastLosses(view, ['shop'], swarm.manager.clock.nowMs()))
+      return forecastFaults(view, forecast)
+        .map(({ message, remedy }) => `${message} ${remedy}`)
+        .join()
+    }
+    const tasks = (): Task[] => swarm.tasksOf('db').filter(isPlaced)
+
+    it('fences the running task, which the label does not replace, and promotes its copy', async () => {
+      await deployLabel(withLabels(twoCopies))
+      const [before] = tasks()
+      await deployLabel()
+      assert.deepEqual([tasks().map((task) => [task.id, isFenced(task)]), warn()], [[[before?.id, true]], ''])
+      await standby.setState('n1', 'down')
+      await standby.pass(25_000)
+      assert.deepEqual(moved(), [])
+      await standby.pass(25_000)
+      assert.deepEqual(moved(), ['auto-promote data'])
+    })
+
+    it('promotes nothing of a node that has not confirmed its fence', async () => {
+      confirms = false
+      await deployLabel()
+      await lose()
+      assert.deepEqual(moved(), [])
+    })
+
+    it('promotes the copy of a task that stops itself, although no leader has recorded its fence', async () => {
+      swarm.manager.leaveOut('fences')
+      await deployLabel(withFence(auto, '30s'))
+      assert.equal(standby.record.fencedNodeId, undefined)
+      await lose()
+      assert.deepEqual(moved(), ['auto-promote data'])
+    })
+
+    for (const [how, db] of [
+      ['without', withLabels(auto)],
+      ['with', withFence(auto, '30s')],
+    ] as const) {
+      it(`needs three managers ${how} --stop-on-disconnect, and says so in each plan`, async () => {
+        await standby.setManagers(2)
+        await deployLabel(db)
+        const view = swarm.manager.store.view()
+        assert.match(describeFailover(view, view, 'shop').join(), /^skep.promote=auto needs three managers/)
+        assert.deepEqual(
+          tasks().map(({ fence }) => fence),
+          [undefined],
+        )
+        await lose()
+        assert.deepEqual(moved(), [])
+      })
+
+      it(`leaves a copy that is far behind ${how} --stop-on-disconnect, and warns of it`, async () => {
+        await deployLabel(db)
+        standby.stalled.add('receive')
+        await standby.pass(190_000)
+        assert.match(warn(), /the standby copy of data is too old to take over unasked/)
+        await lose()
+        assert.deepEqual(moved(), [])
+      })
+    }
+
+    it('warns of too few managers if the volume is on a worker', async () => {
+      await deployLabel(withFence(auto, '30s'))
+      await standby.setManagers(2)
+      await swarm.manager.setNode('n1', ({ managerStatus: _, ...node }) => node)
+      await standby.pass(5_000)
+      assert.match(warn(), /data fails over by itself only with three managers/)
+    })
+
+    it('warns of too few managers when a service outside of stacks gets the label', async () => {
+      const container = must(withLabels(auto).task?.container, 'it has one')
+      const create = async (name: string): Promise<string> =>
+        (await swarm.control.createService(serviceSpec(name, { task: taskSpec({ container }) }))).warnings?.join() ?? ''
+      assert.doesNotMatch(await create('first'), /managers/)
+      await standby.setManagers(1)
+      assert.match(await create('second'), /skep.promote=auto needs three managers, and the swarm has 1/)
+    })
+
+    it('leaves a copy that fell behind before the label came', async () => {
+      await deployLabel(withFence(twoCopies, '30s'))
+      standby.stalled.add('receive')
+      await standby.pass(190_000)
+      await lose()
+      await deployLabel(withFence(auto, '30s'))
+      await standby.pass(60_000)
+      assert.deepEqual(moved(), [])
+    })
+
+    it('promotes a copy that keeps a long period', async () => {
+      await deployLabel(withLabels({ ...auto, 'skep.copy-every': '1h' }))
+      await standby.pass(10 * 60_000)
+      assert.equal(warn(), '')
+      await lose()
+      assert.deepEqual(moved(), ['auto-promote data'])
+    })
+
+    it('warns all the time if copies cannot keep their period, and names one that they can', async () => {
+      await deployLabel(withLabels({ ...auto, 'skep.copy-every': '10s' }))
+      standby.transfersMs.set(standby.record.id, 40_000)
+      await standby.pass(200_000)
+      for (let step = 0; step < 9; step++) {
+        assert.match(warn(), /copies of data take so long .* skep.copy-every=2m/)
+        await standby.pass(10_000)
+      }
+      await deployLabel(withLabels({ ...auto, 'skep.copy-every': '2m' }))
+      await standby.pass(240_000)
+      assert.equal(warn(), '')
+    })
+
+    it('states its price in the plan once', async () => {
+      const empty = swarm.manager.store.fork().view()
+      await deployLabel(withLabels({ ...auto, 'skep.copy-every': '5m' }))
+      const view = swarm.manager.store.view()
+      assert.match(
+        describeFailover(empty, view, 'shop').join('\n'),
+        /^The service db fails over by itself, unless .* 15m .*"skep volume promote data"\.\n.* for 30s stops db\.$/,
+      )
+      assert.deepEqual(describeFailover(view, view, 'shop'), [])
+    })
   })
 
   it('does not let a service that cannot move hold the others back', async () => {
@@ -339,7 +454,7 @@ describe('x-failover', () => {
   })
 
   it('states its price in the plan once, and what is missing each time', async () => {
-    await setManagers(1)
+    await standby.setManagers(1)
     const view = () => swarm.manager.store.view()
     const empty = swarm.manager.store.fork().view()
     const container = must(withLabels({}, ['files']).task?.container, 'it has one')

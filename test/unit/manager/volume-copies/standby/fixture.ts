@@ -94,6 +94,15 @@ export class StandbyFixture implements AsyncDisposable {
     return must(this.nodes.get(id), `${id} exists`)
   }
 
+  /** Makes the first nodes managers, and the others workers. */
+  async setManagers(count: number): Promise<void> {
+    for (const n of [1, 2, 3])
+      await this.swarm.manager.setNode(`n${n}`, ({ managerStatus: _, ...node }) => ({
+        ...node,
+        ...(n <= count && { managerStatus: { raftId: n, address: '', leader: n === 1, reachability: 'reachable' } }),
+      }))
+  }
+
   /** In steps that let each round run. */
   pass(ms: number): Promise<void> {
     return this.swarm.manager.pass(ms, 500)
