@@ -151,7 +151,6 @@ function codeOf(char = ''): number {
  */
 export function ignoreLines(text: string): string[] {
   return text
-    .replace(/^\uFEFF/, '')
     .split('\n')
     .filter((line) => !line.startsWith('#'))
     .map(cleanRule)

@@ -44,3 +44,8 @@ function lineAt(text: string, index: number): number {
 export function decodeTextLossily(bytes: Buffer): string {
   return new TextDecoder(utf16Variant(bytes)).decode(bytes)
 }
+
+/** For formats that are only UTF-8, such as a Dockerfile. Leaves out a byte-order mark, and a wrong byte becomes U+FFFD. */
+export function decodeUtf8Lossily(bytes: Uint8Array): string {
+  return new TextDecoder().decode(bytes)
+}

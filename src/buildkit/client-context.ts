@@ -6,6 +6,7 @@ import type { BuildKitBackend, ClientSession } from './backend.js'
 import { ArchiveWriter } from './context-archive.js'
 import { FileSync, type SyncEntry, type SyncFilter } from './file-sync.js'
 import { ignoreLines } from '#base/path-pattern.js'
+import { decodeUtf8Lossily } from '#base/text-file.js'
 import { requireSyntax, type FrontendPlan } from './frontend.js'
 import { buildkit } from './gen/buildkit.js'
 import { definitionStep, type BuildProgress } from './progress.js'
@@ -75,14 +76,14 @@ export async function clientContext(
   const texts = await definitions.texts([filename, ...lowerCase, ignoreName])
   const text = [filename, ...lowerCase].map((name) => texts.get(name)).find((found) => found !== undefined)
   if (text === undefined) throw invalid(`failed to read dockerfile: open ${filename}: no such file or directory`)
-  requireSyntax(text.toString())
+  requireSyntax(decodeUtf8Lossily(text))
   const main = folder(context.name)
   await job.sendStatus(job.progress.begin('[internal] load .dockerignore'))
   const rules = texts.get(ignoreName) ?? (await main.texts(['.dockerignore'])).get('.dockerignore')
 
   const prefix = `.contexts-${ids.hexId().slice(0, 16)}`
   const dockerfile = `${prefix}/${dockerfileFolder}/${posix.basename(filename)}`
-  const appliedIgnore = rules?.toString() ?? ''
+  const appliedIgnore = rules ? decodeUtf8Lossily(rules) : ''
   const archive = ArchiveWriter.archive(async (writer) => {
     await writer.file(dockerfile, text)
     // The client leaves ignored files out, so the builder need not.
@@ -93,7 +94,7 @@ export async function clientContext(
     for (const [name, localName] of namedFolders) {
       const named = folder(localName)
       const ignored = (await named.texts(['.dockerignore'])).get('.dockerignore')
-      bytes += await named.write(writer, `${prefix}/${name}/`, ignoreLines(ignored?.toString() ?? ''))
+      bytes += await named.write(writer, `${prefix}/${name}/`, ignored ? ignoreLines(decodeUtf8Lossily(ignored)) : [])
     }
     await job.sendStatus(
       job.progress.translate({

@@ -119,7 +119,7 @@ export function readFrontend(
 
 /** Throws `unsupported` if a Dockerfile needs another frontend: `# syntax=` in its first lines. */
 export function requireSyntax(dockerfile: string): void {
-  for (const line of dockerfile.replace(/^\ufeff?(#!.*\r?\n)?/, '').split(/\r?\n/)) {
+  for (const line of dockerfile.replace(/^#!.*\r?\n/, '').split(/\r?\n/)) {
     const directive = /^#\s*([A-Za-z][A-Za-z0-9]*)\s*=\s*(.+?)\s*$/.exec(line)
     if (!directive) return
     const [, name = '', value = ''] = directive

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
 import { invalid, StatusError } from '#base/errors.js'
-import { decodeText } from '#base/text-file.js'
+import { decodeText, decodeUtf8Lossily } from '#base/text-file.js'
 import type { Context } from './context.js'
 
 const secretBytesMax = 64 * 1024
@@ -37,7 +37,7 @@ export async function prompt(
 
 /** Reads all of standard input, without the newline at its end. `what` names it in the error if it is too long. */
 export async function secretFrom(context: Context, what: string): Promise<string> {
-  return (await readSecretBytes(context, what)).toString('utf8').replace(/\r?\n$/, '')
+  return decodeUtf8Lossily(await readSecretBytes(context, what)).replace(/\r?\n$/, '')
 }
 
 /** As `secretFrom`, for a word without spaces. Windows' shells and editors add spaces, a byte order mark or UTF-16. */

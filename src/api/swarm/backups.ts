@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import { decodeUtf8Lossily } from '#base/text-file.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import type { RecoveryPlan, RecoveryReport, RecoveryStart } from '#model/backups/swarm-recovery.js'
 import {
@@ -122,5 +123,5 @@ function readPassphrase({ headers }: Exchange): string {
   const given = headers[passphraseHeader]
   if (typeof given !== 'string' || Buffer.from(given, 'base64').toString('base64') !== given)
     throw invalid('the header X-Skep-Passphrase has to contain the passphrase, in base64')
-  return parsePassphrase(Buffer.from(given, 'base64').toString())
+  return parsePassphrase(decodeUtf8Lossily(Buffer.from(given, 'base64')))
 }

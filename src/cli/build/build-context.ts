@@ -3,6 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { basename, isAbsolute, join, relative, resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { errnoOf, invalid } from '#base/errors.js'
+import { decodeUtf8Lossily } from '#base/text-file.js'
 import type { BuildQuery } from '#client/build.js'
 import { withSlashes } from '#sys/portable-files.js'
 import type { InputStream } from '../context.js'
@@ -104,8 +105,9 @@ export async function prepareContext(options: ContextOptions): Promise<PreparedC
 
 /** The Dockerfile's own `.dockerignore` has priority over the directory's. */
 export function ignoreRulesOf(folder: string, dockerfile: string | undefined): string {
-  const own = dockerfile === undefined ? undefined : textIfThere(`${dockerfile}.dockerignore`)
-  return own ?? textIfThere(join(folder, '.dockerignore')) ?? ''
+  const own = dockerfile === undefined ? undefined : readIfThere(`${dockerfile}.dockerignore`)
+  const rules = own ?? readIfThere(join(folder, '.dockerignore'))
+  return rules ? decodeUtf8Lossily(rules) : ''
 }
 
 /** Whether the daemon fetches the context itself. */
@@ -155,9 +157,9 @@ function namedContexts(items: readonly string[], extra: string): { parts: Contex
   return { parts, query: { namedcontexts: JSON.stringify(values), ...(parts.length > 0 && { contextprefix: extra }) } }
 }
 
-export function textIfThere(path: string): string | undefined {
+export function readIfThere(path: string): Buffer | undefined {
   try {
-    return readFileSync(path, 'utf8')
+    return readFileSync(path)
   } catch (thrown) {
     if (errnoOf(thrown) === 'ENOENT') return undefined
     throw invalid(`cannot read ${basename(path)}: ${String(thrown)}`, thrown)

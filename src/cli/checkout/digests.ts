@@ -10,7 +10,7 @@ import type { DataObject } from '#compose/specification.js'
 import { imageRepositoryOf } from '#model/access/grant.js'
 import { splitReference } from '#model/images/image-reference.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
-import { ignoreRulesOf, isRemote, textIfThere } from '../build/build-context.js'
+import { ignoreRulesOf, isRemote, readIfThere } from '../build/build-context.js'
 import { contextFiles } from '../build/context-files.js'
 import { buildOrder } from '../compose/build-order.js'
 import { imageName } from '../compose/names.js'
@@ -54,7 +54,7 @@ export async function digestBuilds(file: StackFile, stack: string): Promise<Map<
       throw invalid(`services.${key}.build.ssh: the swarm has no ssh agent. Use a build secret from a variable`)
     const { context = '.', dockerfile = 'Dockerfile', dockerfile_inline: inline } = build
     const path = inline === undefined && !isRemote(context) ? resolve(context, dockerfile) : undefined
-    const definition = inline ?? (path && textIfThere(path))
+    const definition = inline ?? (path && readIfThere(path)?.toString())
     if (path !== undefined && definition === undefined) throw invalid(`services.${key}.build: ${path} not found`)
     const parts: unknown[] = [build, image, platform, definition]
     if (!isRemote(context)) parts.push(await digestContext(context, path))

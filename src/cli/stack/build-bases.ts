@@ -1,6 +1,7 @@
 /** Finds the builds of a file that other builds of it are based on. */
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { decodeUtf8Lossily } from '#base/text-file.js'
 import { registryOf } from '#client/config/credentials/store.js'
 import type { Build } from '#compose/specification.js'
 import { isImageReference } from '#model/images/image-reference.js'
@@ -78,7 +79,7 @@ function listUsedImages(build: Build): string[] {
 /** Empty for a Dockerfile that is not on this machine. The build itself reports one that is missing. */
 function readDockerfile({ context = '.', dockerfile = 'Dockerfile', dockerfile_inline: inline }: Build): string {
   try {
-    return inline ?? readFileSync(resolve(context, dockerfile), 'utf8')
+    return inline ?? decodeUtf8Lossily(readFileSync(resolve(context, dockerfile)))
   } catch {
     return ''
   }

@@ -15,7 +15,7 @@ export function repairPastedText(text: string): string {
 }
 
 function unifyLineEnds(text: string): string {
-  return text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n')
+  return text.replace(/\r\n?/g, '\n')
 }
 
 /** skep quotes its values, so a value that begins with an entity shows that all of the text is HTML. */

@@ -39,8 +39,7 @@ export const passphraseBytesMax = 1024
 
 /** The passphrase in a text, without the end of its line. Throws `invalid` for one that `age` could not be given. */
 export function parsePassphrase(text: string): string {
-  // Some editors begin a file with a byte order mark, which nobody sees or can type.
-  const passphrase = text.replace(/^\uFEFF|\r?\n$/g, '')
+  const passphrase = text.replace(/\r?\n$/, '')
   if (passphrase === '') throw invalid('the passphrase is empty: a backup of the swarm is always encrypted')
   if (new TextEncoder().encode(passphrase).length > passphraseBytesMax || /[\p{Cc}\uFFFD]/u.test(passphrase))
     throw invalid(`the passphrase must be one line of text in UTF-8, of at most ${passphraseBytesMax} bytes`)

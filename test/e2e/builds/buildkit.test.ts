@@ -61,7 +61,7 @@ describe('builds, by a client of BuildKit', function () {
       folders: {
         dockerfile: { 'Other.Dockerfile': dockerfile },
         context: {
-          '.dockerignore': '# comment\n/left-out\n',
+          '.dockerignore': '\ufeff# comment\n/left-out\n',
           'a.txt': 'a',
           'left-out': 'x',
           'sub/': '',
@@ -278,7 +278,7 @@ describe('builds, by a client of BuildKit', function () {
     await fails(folder('FROM busybox\nFOO\n'), {}, /dockerfile parse error on line 2: unknown instruction: FOO/)
     await fails(folder('FROM busybox\n'), { filename: 'None' }, /failed to read dockerfile: open None: no such file/)
     await fails(
-      folder('# syntax=example.test/other:1\nFROM busybox\n'),
+      folder('\ufeff# syntax=example.test/other:1\nFROM busybox\n'),
       {},
       /frontend of the image example.test\/other:1 is not supported/,
     )

@@ -82,7 +82,7 @@ describe('file name patterns', () => {
   })
 
   it('are read from the lines of a .dockerignore', () => {
-    const text = '\ufeff# comment\n\n /a/b/ \r\n!  ./c/../d\n**/*.log\n.\n #x\n'
+    const text = '# comment\n\n /a/b/ \r\n!  ./c/../d\n**/*.log\n.\n #x\n'
     assert.deepEqual(ignoreLines(text), ['a/b', '!d', '**/*.log', '#x'])
   })
 

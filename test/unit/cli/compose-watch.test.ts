@@ -16,7 +16,7 @@ describe('develop.watch', () => {
   afterEach(() => folder.remove())
 
   async function rulesOf(service: string): Promise<WatchRule[]> {
-    folder.write({ 'compose.yml': `services: {web: {${service}}}`, '.dockerignore': 'secret\n# a comment\n*.log\n' })
+    folder.write({ 'compose.yml': `services: {web: {${service}}}`, '.dockerignore': '\ufeff#notes\nsecret\n*.log\n' })
     return watchRules(await folder.load(), () => undefined)
   }
 
@@ -30,8 +30,8 @@ describe('develop.watch', () => {
     assert.deepEqual(counted, ['a.js', 'lib/b.css'])
     const [all] = await rulesOf('build: ., develop: {watch: [{path: ., action: rebuild}]}')
     assert.deepEqual(
-      ['Dockerfile', 'secret/key', 'a.log'].map((file) => all?.matches(at(file))),
-      [true, false, false],
+      ['Dockerfile', '#notes', 'secret/key', 'a.log'].map((file) => all?.matches(at(file))),
+      [true, true, false, false],
     )
   })
 

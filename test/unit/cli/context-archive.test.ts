@@ -12,6 +12,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { ignoreRulesOf } from '#cli/build/build-context.js'
 import { contextArchive } from '#cli/build/context-archive.js'
 import type { ContextPart } from '#cli/build/context-files.js'
 import { TarReader } from '#base/tar/reader.js'
@@ -42,6 +43,12 @@ describe("the archive of a build's context", () => {
     }
     return found
   }
+
+  it('takes the first line of a .dockerignore for a comment, also after a byte-order mark', async () => {
+    writeFileSync(join(folder, '.dockerignore'), '\ufeff#notes\n.dockerignore\n')
+    writeFileSync(join(folder, '#notes'), 'kept')
+    assert.match((await entries([part({ ignore: ignoreRulesOf(folder, undefined) })])).join('\n'), /^.* #notes kept$/)
+  })
 
   it('has all kinds of files with their modes, and belongs to root', async () => {
     mkdirSync(join(folder, 'd'), { mode: 0o750 })

@@ -323,6 +323,13 @@ describe('skep deploy', () => {
       assert.deepEqual(listBuildRegistries({ dockerfile_inline, cache_from }), ['one.test', 'two.test', 'three.test'])
       assert.equal(listBuildRegistries({ dockerfile_inline: 'ARG A B=one.test\nFROM ${B}/a' }), undefined)
     })
+
+    it('get the login for the first line of a Dockerfile that has a byte-order mark', () => {
+      const context = mkdtempSync(join(tmpdir(), 'skep-bases-'))
+      using _removal = { [Symbol.dispose]: () => rmSync(context, { recursive: true }) }
+      writeFileSync(join(context, 'Dockerfile'), '\ufeffFROM one.test/a\n')
+      assert.deepEqual(listBuildRegistries({ context }), ['one.test'])
+    })
   })
 
   describe('sites', () => {

@@ -55,6 +55,7 @@ describe('skep swarm backup and init --from', () => {
     const { code, stderr } = await run(`swarm backup --passphrase-file ${folder}/passphrase ${path}`, '')
     assert.equal(code, 0)
     assert.match(stderr, /^WARNING.*no quorum/)
+    assert.equal((await run(`swarm backup ${path}`, '\uFEFFword\n')).code, 0)
   })
 
   for (const [what, change, stdin, message] of [

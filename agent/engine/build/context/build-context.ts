@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { invalid, notFound } from '#base/errors.js'
 import { TimeSlice } from '#base/time-slice.js'
 import { removeTree } from '#sys/remove-tree.js'
-import { readInRoot } from '../../containers/files/rootfs-path.js'
+import { readBytesInRoot } from '../../containers/files/rootfs-path.js'
 import { decompressArchive } from '../../image/compression.js'
 import { HeldFolder, type Tree } from '../../snapshot/held-folder.js'
 import { byteString, type ByteString } from '../../snapshot/paths.js'
@@ -17,6 +17,7 @@ import { ContextIndex } from './context-index.js'
 import { contextLimits, removeBelow, type BuildFiles } from '../copy/file-work.js'
 import type { ContextContents } from './known-contexts.js'
 import { ignoreLines, IgnoreRules } from '#base/path-pattern.js'
+import { decodeUtf8Lossily } from '#base/text-file.js'
 
 const archiveName = 'context.tar'
 const dockerfileBytesMax = 4 * 1024 * 1024
@@ -99,7 +100,7 @@ export class BuildContext implements AsyncDisposable {
           const pause = slice.pause()
           if (pause) await pause
         }
-        if (keep) files.set(Buffer.from(name, 'latin1').toString('utf8'), Buffer.concat(kept).toString('utf8'))
+        if (keep) files.set(Buffer.from(name, 'latin1').toString('utf8'), decodeUtf8Lossily(Buffer.concat(kept)))
         if (base && entry.type === TarType.link && entry.linkName === base.key) {
           if (!index.addFrom(base.index, entry)) throw missingContext(base.key)
         } else index.add(entry, entry.type === TarType.file ? (parts?.digest('binary') ?? digest) : '', at)
@@ -113,7 +114,7 @@ export class BuildContext implements AsyncDisposable {
       for (const name of wanted) {
         if (files.has(name) || !isFile(index, name)) continue
         await context.open()
-        files.set(name, readInRoot(context.filesFolder(), name))
+        files.set(name, decodeUtf8Lossily(readBytesInRoot(context.filesFolder(), name)))
       }
       return { context, files }
     } catch (thrown) {

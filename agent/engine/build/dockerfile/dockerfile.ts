@@ -114,11 +114,7 @@ export function parseTrigger(text: string): Instruction {
 /** The directives by name, one a line. `# syntax=` selects another program, and counts as a comment here. */
 function directivesOf(text: string): Map<string, string> {
   const found = new Map<string, string>()
-  for (const [at, line] of text
-    .replace(/^\uFEFF/, '')
-    .slice(0, directivesCharactersMax)
-    .split('\n')
-    .entries()) {
+  for (const [at, line] of text.slice(0, directivesCharactersMax).split('\n').entries()) {
     const [, word = '', rest = ''] = /^\s*#\s*([a-z][a-z0-9]*)\s*=(.*)/i.exec(line) ?? []
     const [name, value] = [word.toLowerCase(), rest.trim()]
     // Directives stand before anything else.

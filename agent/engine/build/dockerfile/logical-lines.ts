@@ -41,7 +41,7 @@ export function parseError(line: number, message: string): Error {
  * instructions that may have them. The first `directives` lines are no comments. Throws `invalid` with the line.
  */
 export function logicalLines(text: string, escape: string, directives = 0): LogicalLine[] {
-  const physical = text.replace(/^\uFEFF/, '').split('\n')
+  const physical = text.split('\n')
   const plainLine = (at: number): string => {
     const line = physical[at] as string
     let end = line.length

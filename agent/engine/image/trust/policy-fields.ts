@@ -1,4 +1,5 @@
 import { readFileSync, statSync } from 'node:fs'
+import { decodeTextLossily } from '#base/text-file.js'
 
 const fileBytesMax = 1024 * 1024
 
@@ -31,7 +32,7 @@ export function textOf(fields: Fields, name: string, at: string): string {
 /** A file's text. Throws for a large one, so that a wrong path does not fill the memory. */
 export function readSmallFile(path: string): string {
   if (statSync(path).size > fileBytesMax) throw new Error(`${path} is over ${fileBytesMax} bytes`)
-  return readFileSync(path, 'utf8')
+  return decodeTextLossily(readFileSync(path))
 }
 
 /** A file that a policy names by its path, or contains in base64. `origin` names it in errors. */

@@ -36,8 +36,7 @@ export interface ImagePolicy {
  */
 export function readPolicy(path: string): ImagePolicy {
   try {
-    const text = readSmallFile(path)
-    const top = fieldsOf(JSON.parse(text.replace(/^\uFEFF/, '')), 'it', ['default', 'transports'])
+    const top = fieldsOf(JSON.parse(readSmallFile(path)), 'it', ['default', 'transports'])
     const transports = fieldsOf(top['transports'] ?? {}, 'transports')
     const docker = fieldsOf(transports['docker'] ?? {}, 'transports.docker')
     return {

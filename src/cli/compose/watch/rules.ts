@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { basename, join, relative, sep } from 'node:path'
 import { errnoOf, invalid } from '#base/errors.js'
 import { ignoreLines, IgnoreRules } from '#base/path-pattern.js'
+import { decodeUtf8Lossily } from '#base/text-file.js'
 import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
 import { withSlashes } from '#sys/portable-files.js'
@@ -130,7 +131,7 @@ function patterns(folder: string, all: readonly string[]): (file: string) => boo
 function ignoreFile(context: string, dockerfile = 'Dockerfile'): string[] {
   for (const name of [`${dockerfile}.dockerignore`, '.dockerignore'])
     try {
-      return ignoreLines(readFileSync(join(context, name), 'utf8'))
+      return ignoreLines(decodeUtf8Lossily(readFileSync(join(context, name))))
     } catch (thrown) {
       if (errnoOf(thrown) === undefined) throw thrown
     }

@@ -54,6 +54,19 @@ asRoot(describe)('a build context', () => {
     assert.ok(!existsSync(context.filesFolder()))
   })
 
+  it('returns them without a byte-order mark, also through a link, and with a comment in Latin-1', async () => {
+    const { context, files } = await receive(
+      [
+        { name: 'Dockerfile', content: Buffer.concat([Buffer.from('\ufeffFROM x\n# '), Buffer.from('é', 'latin1')]) },
+        { name: 'rules', content: '\ufeff.env' },
+        { name: '.dockerignore', type: 'symlink', linkName: 'rules' },
+      ],
+      { wanted: ['Dockerfile', '.dockerignore'] },
+    )
+    await context[Symbol.asyncDispose]()
+    assert.deepEqual(Object.fromEntries(files), { Dockerfile: 'FROM x\n# \ufffd', '.dockerignore': '.env' })
+  })
+
   it('may be compressed, and may have a link as its Dockerfile', async () => {
     const data = gzipSync(
       tarOf({ name: 'real', content: 'FROM y' }, { name: 'Dockerfile', type: 'symlink', linkName: 'real' }),

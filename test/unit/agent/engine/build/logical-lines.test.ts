@@ -10,7 +10,7 @@ describe('lines of a Dockerfile', () => {
     ])
 
   it('are joined, without comments and empty lines in between', () => {
-    assert.deepEqual(lines('\uFEFFFROM a\r\n# no\r\n\r\nRUN b \\\r\n\r\n  # c\r\n  d\r\n'), [
+    assert.deepEqual(lines('FROM a\r\n# no\r\n\r\nRUN b \\\r\n\r\n  # c\r\n  d\r\n'), [
       [1, 'FROM a'],
       [4, 'RUN b   d'],
     ])

@@ -14,15 +14,21 @@ const digest = `sha256:${'a'.repeat(64)}`
 const accept = [{ type: 'insecureAcceptAnything' }]
 const reject = [{ type: 'reject' }]
 
-function policyOf(docker: object): ImagePolicy {
+function policyOf(docker: object, start = ''): ImagePolicy {
   const folder = mkdtempSync(join(tmpdir(), 'skep-policy-'))
   try {
-    writeFileSync(join(folder, 'policy.json'), JSON.stringify({ default: accept, transports: { docker } }))
+    writeFileSync(join(folder, 'policy.json'), start + JSON.stringify({ default: accept, transports: { docker } }))
     return readPolicy(join(folder, 'policy.json'))
   } finally {
     rmSync(folder, { recursive: true })
   }
 }
+
+describe('the file of a signature policy', () => {
+  it('may begin with a byte-order mark', () => {
+    assert.deepEqual(policyOf({ 'r.test': reject }, '\ufeff'), policyOf({ 'r.test': reject }))
+  })
+})
 
 describe('the scopes of a signature policy', () => {
   const cases: [scopes: object, name: string, isRejected: boolean][] = [
