@@ -40,15 +40,13 @@ export class DescriptionUpdates {
    */
   async run(
     dispatcher: Pick<Client<DispatcherMethods>, 'updateDescription'>,
-    { sessionId, descriptionVersion }: SessionMessage,
+    { sessionId, descriptionVersion = 0 }: SessionMessage,
     signal: AbortSignal,
   ): Promise<never> {
     using _ended = onAbort(signal, () => this.wake())
     for (let sent = 0; ; sent++) {
       while (!this.hasChanged && !signal.aborted) await new Promise<void>((resolve) => (this.wake = resolve))
       signal.throwIfAborted()
-      if (descriptionVersion === undefined)
-        throw new StatusError('unsupported', 'a manager before 0.6.0 takes a description only with a new session')
       await this.send(dispatcher, { sessionId, version: descriptionVersion + sent + 1 }, signal)
       this.deps.onDescribed?.()
     }

@@ -1,6 +1,5 @@
 import { must } from '#base/assert.js'
 import { delay, type Clock } from '#base/clock.js'
-import { kindOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Handover, HostStop } from '#model/hosts/orderly-stop.js'
 import type { Session } from './session.js'
@@ -60,7 +59,6 @@ export class HostHandover {
       const leftMs = Math.min(untilMs, heardAtMs + (hasCopies ? silenceMaxMs : briefSilenceMaxMs)) - clock.monotonicMs()
       if (leftMs <= 0) return hasCopies ? warnOfNoCopy(log, known) : undefined
       const answer = await askLeader(session, Math.min(leftMs, briefSilenceMaxMs))
-      if (answer === 'unsupported') return hasCopies ? warnOfNoCopy(log, known) : undefined
       if (answer?.hostStopId === id) {
         known = answer
         if (answer.volumes.length === 0 && !answer.isNeeded) return
@@ -78,15 +76,15 @@ export class HostHandover {
   }
 }
 
-/** Undefined if no leader answers. A manager before 0.6.0 does not know the call. */
+/** Undefined if no leader answers. */
 async function askLeader(
   session: HandoverDeps['session'],
   timeoutMs: number,
-): Promise<Handover | 'unsupported' | undefined> {
+): Promise<Handover | undefined> {
   try {
     return await session.dispatcher().describeHandover({}, { timeoutMs })
-  } catch (thrown) {
-    return kindOf(thrown) === 'unsupported' ? 'unsupported' : undefined
+  } catch {
+    return undefined
   }
 }
 

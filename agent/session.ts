@@ -13,7 +13,6 @@ import {
   type AnswerQuestionRequest,
   type DispatcherMethods,
   type HeartbeatRequest,
-  type HeartbeatResponse,
   type NodeQuestion,
   type ReportDataPathRequest,
   type SessionMessage,
@@ -270,7 +269,7 @@ export class Session {
         const request = { sessionId: this.sessionId, goodbye: true, ...this.listLeases() }
         const answer = await this.dispatcher().heartbeat(request, { signal })
         // Another session may have taken the goodbye back already.
-        if (attempt === this.attempt) return this.deps.leases?.renew(grantedIds(request, answer), sentMs, true)
+        if (attempt === this.attempt) return this.deps.leases?.renew(answer.leases?.taskIds ?? [], sentMs, true)
       } catch {
         // The leader may be changing.
         await delay(clock, shutdownNoticeRetryMs, signal)
@@ -508,7 +507,7 @@ export class Session {
       const news = { ...fields, ...(findingsDigest !== undefined && { findingsDigest }) }
       const request = { sessionId: this.sessionId, ...news, ...this.listLeases() }
       const answer = await dispatcher.heartbeat(request, { signal, timeoutMs: this.limitWait(timeoutMs()) })
-      leases?.renew(grantedIds(request, answer), sentMs)
+      leases?.renew(answer.leases?.taskIds ?? [], sentMs)
       const nextMs = answer.periodMs > 0 ? answer.periodMs : firstHeartbeatMs
       // Smaller differences are the managers' jitter.
       if (Math.abs(nextMs - periodMs) > periodMs / 2) log.debug('the heartbeat period changed', { periodMs: nextMs })
@@ -561,11 +560,6 @@ export class Session {
       await delay(clock, assignmentRetryMs, signal)
     }
   }
-}
-
-/** A leader of 0.5.0 knows no leases. It waits for longer than those of `--stop-on-disconnect` last. */
-function grantedIds(request: HeartbeatRequest, answer: HeartbeatResponse): string[] {
-  return (answer.leases ?? request.leases)?.taskIds ?? []
 }
 
 function restoredSwarmError(address: string): StatusError {

@@ -206,11 +206,14 @@ export class ContainerController implements Controller {
   async wait(signal: AbortSignal, changed: () => void): Promise<void> {
     const container = await this.inspect()
     const id = container.Id as string
-    // The status of a task that an older release started lacks these fields.
+    // The container may have changed while no daemon ran.
     const reported = this.task.status.container
-    const lacksCheck = !reported?.hasImageCheck && hasImageCheck(this.task, container)
-    const hasOtherHealth = failsHealthCheck(container) !== (reported?.failsHealthCheck === true)
-    if (reported && (reported.imageVolume === undefined || lacksCheck || hasOtherHealth)) changed()
+    const { imageVolume, hasImageCheck: hasCheck, failsHealthCheck: fails } = describeContainer(this.task, container)
+    const isSame =
+      reported?.imageVolume === imageVolume &&
+      Boolean(reported.hasImageCheck) === Boolean(hasCheck) &&
+      Boolean(reported.failsHealthCheck) === Boolean(fails)
+    if (reported && !isSame) changed()
     else if (reported && !reported.data) void this.data.examine(this.task, container).then((data) => data && changed())
     const ended = new AbortController()
     using either = anySignal(signal, ended.signal)
@@ -297,11 +300,9 @@ export class ContainerController implements Controller {
         containerId: container.Id ?? '',
         pid: Pid,
         exitCode: ExitCode,
-        imageVolume: findImageVolumes(container)[0]?.path ?? '',
+        ...describeContainer(this.task, container),
         ...(data && { data }),
         ...(hostname && { hostname }),
-        ...(hasImageCheck(this.task, container) && { hasImageCheck: true }),
-        ...(failsHealthCheck(container) && { failsHealthCheck: true }),
         ...(this.readiness.listensUnhealthy && { listensUnhealthy: true }),
         ...(this.listening && { listening: this.listening }),
       },
@@ -559,4 +560,16 @@ function publishedPorts(task: Task, container: ContainerInspectResponse): PortCo
       const publishedPort = bindings[nth]
       return publishedPort === undefined ? [] : [{ ...port, publishedPort }]
     })
+}
+
+/** The part of a task's status that follows from its container alone. */
+function describeContainer(
+  task: Task,
+  container: ContainerInspectResponse,
+): { imageVolume: string; hasImageCheck?: true; failsHealthCheck?: true } {
+  return {
+    imageVolume: findImageVolumes(container)[0]?.path ?? '',
+    ...(hasImageCheck(task, container) && { hasImageCheck: true }),
+    ...(failsHealthCheck(container) && { failsHealthCheck: true }),
+  }
 }

@@ -39,7 +39,7 @@ export class ContainerStart {
     private readonly ports: TaskPorts | undefined,
   ) {}
 
-  /** The managers may have given the task up. A leader of 0.5.0 drops its mark, and sets no limit of its own. */
+  /** The managers may have given the task up. */
   update(task: Task): void {
     this.task = task
     this.endIfLate()

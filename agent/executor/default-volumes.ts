@@ -64,7 +64,7 @@ export class DefaultVolumes {
         // A stack that has replaced a project mounts the project's anonymous volumes by their names.
         const isInherited = namesOthers && !anonymous && readWrite && isAnonymousName(name)
         if (name !== nameFor(task, path) && !isInherited) continue
-        // An older release has run the last task.
+        // Nothing says yet which of the volume's files are from the last task's image, as after a `learn` that has failed.
         if (last && mountAt(last, path)?.name === name && !(await this.deps.volumes.ofImages.isKnown(name)))
           await this.learn(last, path, name)
         await this.follow(own, path, name)
@@ -112,7 +112,7 @@ export class DefaultVolumes {
     const { volumes, clock, log } = this.deps
     const from = mountAt(last, path)?.name ?? ''
     if (volumes.isPlainFolder(from)) {
-      // Under a leader of an older release, the slot has gone on without the named volume.
+      // The slot has gone on under a spec without the named volume, so the running container has the newer data.
       if (last.isUp && volumes.has(name) && volumes.holdersOf(name).length === 0)
         await volumes.setAside(name, asideName(name, from), undefined, { name, createdMs: clock.nowMs(), stack })
       if (volumes.has(name)) return

@@ -7,7 +7,7 @@ export function assignedHostname(task: Task, networkMode: string): string | unde
   return hasOwnHostname(task, networkMode) ? task.hostname : undefined
 }
 
-/** The value for `ContainerStatus.hostname`. It comes from the container, because an older leader drops the task's field. */
+/** The value for `ContainerStatus.hostname`. It comes from the container, which keeps the name that it was created with. */
 export function reportedHostname(task: Task, container: ContainerInspectResponse): string | undefined {
   const { Id: id = '', Config: config, HostConfig: host } = container
   if (task.spec.container?.hostname !== '' || !hasOwnHostname(task, host?.NetworkMode ?? '')) return undefined

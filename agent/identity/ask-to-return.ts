@@ -1,5 +1,4 @@
 import type { Clock } from '#base/clock.js'
-import { kindOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { isValidAt } from '#pki/certificate-grace.js'
 import { verifyTimelessly } from '#pki/node-certificate.js'
@@ -36,7 +35,6 @@ const precedence: readonly ReturnOutcome['kind'][] = [
   'late',
   'valid',
   'no-leader',
-  'outdated',
 ]
 
 /**
@@ -58,7 +56,7 @@ export async function askToReturn(options: ReturnOptions): Promise<ReturnOutcome
     const outcome = await ask(address).catch((err: unknown): Obstacle => {
       signal.throwIfAborted()
       log.debug(`no answer from manager ${address} to the request to return`, { err })
-      return { kind: kindOf(err) === 'unsupported' ? 'outdated' : 'unanswered', isFromLeader: false }
+      return { kind: 'unanswered', isFromLeader: false }
     })
     // The address of a former manager may belong to another swarm by now, whose leader does not know this node.
     if (outcome.isFromLeader && outcome.kind !== 'removed') return outcome

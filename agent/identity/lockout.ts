@@ -6,8 +6,7 @@ import type { ReturnRefusal } from '#wire/services/return-service.js'
 
 /** Why a node whose certificate is not valid has not returned yet. */
 export interface Obstacle {
-  /** With `outdated`, the managers do not know the request. */
-  kind: ReturnRefusal | 'unanswered' | 'outdated'
+  kind: ReturnRefusal | 'unanswered'
   isFromLeader: boolean
   /** For `failed`. */
   detail?: string
@@ -55,8 +54,6 @@ export function describeLockout(identity: NodeIdentity, obstacle: Obstacle, nowM
         `The managers cannot sign another. ${asSentence(obstacle.detail ?? '')}`,
         'Fix the cause. The node then returns by itself.',
       )
-    case 'outdated':
-      return waits('The managers run a release that cannot renew it.', 'Upgrade skep on the managers.')
     case 'no-leader':
       return waits('It gets another once the managers have a leader.', 'See "skep doctor" on a manager.')
     case 'unanswered':

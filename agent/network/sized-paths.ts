@@ -51,7 +51,7 @@ function plainPaths({ kernel, networks }: NetworkController, own: string, peers:
   })
 }
 
-/** Inside the tunnels the other node's kernel answers, whichever release runs there. */
+/** Inside the tunnels the other node's kernel answers. */
 function encryptedPaths(
   { encryption, networks }: NetworkController,
   own: string,

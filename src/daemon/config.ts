@@ -243,7 +243,7 @@ function duration(value: unknown, wrong: (what: string) => Error): number {
   return ns
 }
 
-/** A refusal would keep a daemon from starting after its upgrade, and the number itself would delete data at once. */
+/** A refusal would keep the daemon from starting, and the number itself would delete data at once. */
 function explainKeptCopies(value: number): string {
   return `WARNING: "keep-moved-volumes": ${value} in the configuration file would mean nanoseconds. Old copies of moved volumes are kept until you remove them. Write a duration with a unit, such as "336h".`
 }

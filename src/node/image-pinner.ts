@@ -361,7 +361,7 @@ function isSameButForBuild(a: ServiceSpec, b: ServiceSpec): boolean {
 }
 
 /**
- * Whether pinning the image would only restart tasks that run it: the service is from before images were pinned, nothing
+ * Whether pinning the image would only restart tasks that run it: the service has no pinned image yet, nothing
  * else replaces its tasks, and they all were created after the image got its name.
  */
 function isRunningAlready(tx: ReadTx, stored: Service, next: ServiceSpec, image: PinnedImage): boolean {

@@ -26,7 +26,7 @@ export function isBuiltByStackOf({ labels }: ServiceSpec, { builder }: NamedImag
  */
 export function findShadowedBuild(tx: ReadTx, spec: ServiceSpec, named: NamedImage): PinnedImage | undefined {
   if (named.builder === undefined || isBuiltByStackOf(spec, named)) return undefined
-  // Only the label marks a build that 0.4.0 has made from a commit.
+  // A restore pins the image anew, and then only the label marks a build that was made from a commit.
   return listStackSpecs(tx, spec).find(
     ({ labels, task: { container } }) =>
       (container?.fixedImage?.isOwnBuild || (container?.fixedImage && buildInputsLabel in labels)) &&

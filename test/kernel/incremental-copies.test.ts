@@ -81,13 +81,13 @@ describe('copies that cost what has changed', function () {
   const listSubvolumes = (node: MoveNode): string[] =>
     runShell(node.root, 'btrfs subvolume list .').match(/volumes\/.*/g) ?? []
 
-  async function copy(editDetails = (one: object) => one): Promise<{ forms: string[]; mismatch: string }> {
+  async function copy(): Promise<{ forms: string[]; mismatch: string }> {
     const round = { standbyId, roundId: `round${++rounds}` }
     second.forms.length = 0
     await settleFiles()
     await second.finishStandbyStep({ ...round, step: 'prepare' })
     const captured = await first.finishStandbyStep({ ...round, step: 'capture', volumes, targetId: 'second' })
-    const details = (captured.details as object[]).map(editDetails)
+    const { details } = captured
     const received = await second
       .finishStandbyStep({ ...round, step: 'receive', primaryId: 'first', afterMs: 0, details, originals: [] })
       .finally(() => first.finishStandbyStep({ ...round, step: 'release' }))
@@ -253,16 +253,6 @@ describe('copies that cost what has changed', function () {
     await copy()
     runShell(source, 'setfacl -d -m u:33:rwx .; echo private > empty/new')
     await copy()
-    await assertPromotes()
-  })
-
-  it('uses rsync with a primary that names no version', async () => {
-    await setUp('btrfs', 'ext4')
-    for (let round = 0; round < 3; round++) {
-      changePage()
-      assert.deepEqual((await copy((details) => ({ ...details, version: undefined }))).forms, ['rsync'])
-    }
-    assert.equal(readdirSync(join(first.root, '.captures', standbyId, 'data/snapshots')).length, 1)
     await assertPromotes()
   })
 

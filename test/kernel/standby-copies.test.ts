@@ -17,7 +17,7 @@ import { describeReplaced } from '#agent/data/backups/replaced-set.js'
 import type { StagedData } from '#agent/data/backups/stager.js'
 import { planSwap } from '#engine/volume/directory-swap.js'
 import { Restorer } from '#agent/data/backups/restorer.js'
-import { momentService, type CopyDetails } from '#agent/data/standby/standby-deps.js'
+import { momentService } from '#agent/data/standby/standby-deps.js'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import { wentBackLabel } from '#model/data/volume-stamp.js'
@@ -70,10 +70,7 @@ describe('a standby copy on its nodes', function () {
   const inspect = async () => (await primary.finishStandbyStep({ standbyId, step: 'inspect', volumes })).originals ?? []
 
   /** Returns the rest of the round. */
-  async function capture({
-    passesStamps = true,
-    change = (details: unknown) => details,
-  } = {}): Promise<() => Promise<StandbyReport>> {
+  async function capture(): Promise<() => Promise<StandbyReport>> {
     const round = { standbyId, roundId: `round${++rounds}` }
     const { stamps = [] } = await standby.finishStandbyStep({ ...round, step: 'prepare' })
     const { afterMs = 0, details } = await primary.finishStandbyStep({
@@ -81,7 +78,7 @@ describe('a standby copy on its nodes', function () {
       step: 'capture',
       volumes,
       targetId: 'standby',
-      ...(passesStamps && { stamps }),
+      stamps,
     })
     const originals = await inspect()
     return () =>
@@ -90,7 +87,7 @@ describe('a standby copy on its nodes', function () {
         step: 'receive',
         primaryId: 'primary',
         afterMs,
-        details: change(details),
+        details,
         originals,
       })
   }
@@ -156,22 +153,6 @@ describe('a standby copy on its nodes', function () {
     assert.deepEqual((await copy()).kept, ['data.old-round2', 'logs.old-round2'])
     assert.equal(read('data.old-round2'), 'two')
     assert.equal((await copy()).kept?.length, 2)
-  })
-
-  it('does so too under a leader that passes no stamps', async () => {
-    await bootFromSnapshot()
-    const passNone = { passesStamps: false }
-    await assert.rejects((await capture(passNone))(), /no longer the one that was captured/)
-    assert.deepEqual((await (await capture(passNone))()).kept, ['data.old-round2', 'logs.old-round2'])
-    assert.equal(read('data.old-round2'), 'two')
-    assert.ok(volumes.every((name) => wentBackLabel in primary.volumes.labelsOf(name)))
-  })
-
-  it('keeps its copy aside if the primary is back at a release without stamps', async () => {
-    await copy()
-    const change = (details: unknown) => (details as CopyDetails[]).map(({ stamp: _, ...rest }) => rest)
-    for (let turn = 0; turn < 2; turn++)
-      assert.deepEqual((await (await capture({ change }))()).kept, ['data.old-round1', 'logs.old-round1'])
   })
 
   it('gives a promoted volume that backs itself up a series which shows its origin', async () => {

@@ -62,7 +62,7 @@ export async function readManifestOf(
 }
 
 function decodeManifest(content: unknown, id: string, names: readonly string[]): Manifest {
-  const { engineId, volumes = [] } = manifestShape(content, 'manifest')
+  const { engineId = '', volumes = [] } = manifestShape(content, 'manifest')
   const named = names.map((name) => {
     const found = volumes.find((volume) => volume.name === name)
     if (!found) throw internal(`backup ${id} does not describe volume ${name}: restore an earlier one with --at`)

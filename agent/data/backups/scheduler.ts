@@ -71,7 +71,7 @@ const errorLengthMax = 1_000
  */
 export class BackupScheduler implements AsyncDisposable {
   private readonly runs = new Map<string, { schedule: ScheduleState; ended: Promise<void> }>()
-  /** Why the labels of a volume cannot be read. An older release, or a restore, may have written them. */
+  /** Why the labels of a volume cannot be read. A restore may have brought them unchecked. */
   private labelErrors = new Map<string, string>()
   private readonly changes = new Sequencer()
   private readonly stopped = new AbortController()

@@ -21,8 +21,8 @@ const clockSkewMaxMs = 10 * 60_000
 
 /** The description of a backup, which a restore needs beside the files. */
 export interface Manifest {
-  /** The host that has made the backup. Absent before 0.5.0. */
-  engineId?: string | undefined
+  /** The host that has made the backup. Empty if the manifest does not say. */
+  engineId: string
   volumes: ManifestVolume[]
 }
 

@@ -22,8 +22,6 @@ export interface VolumeDetails extends TreeSize {
   name: string
   labels: Record<string, string>
   createdMs: number
-  /** Whether the source understands a `WantedCopy`. */
-  hasVersions?: boolean
   /** Absent if the source has never measured the volume. */
   history?: ContentHistory
 }

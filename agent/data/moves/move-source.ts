@@ -53,13 +53,12 @@ export class MoveSource {
     const details: VolumeDetails[] = []
     for (const name of names) {
       await volumes.contents.checkPresent(name)
-      // A target of an older release ignores the history, so a loss has to be in the labels by now.
-      if (volumes.contents.isMeasured(name)) await volumes.contents.refresh(name, signal)
       const [labels, createdMs] = [volumes.labelsOf(name), volumes.createdMsOf(name)]
       const history = volumes.contents.historyOf(name)
       const size = await measureTree(volumes.folder(name), environment, signal)
       details.push({ name, labels, createdMs, ...size, ...(history && { history }) })
     }
+    // The release before this one asks for changes only if this is set. Otherwise each pass compares all files.
     return details.map((volume) => ({ ...volume, hasVersions: true }))
   }
 

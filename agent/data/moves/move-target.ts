@@ -29,7 +29,7 @@ interface CopyStep {
 /** The steps of a move on the node that gets the volumes. See `MoveStep`. */
 export class MoveTarget {
   /** By move and volume: what the last whole pass has left. Without that, a pass compares everything. */
-  private readonly versions = new Map<string, Map<string, string | undefined>>()
+  private readonly versions = new Map<string, Map<string, string>>()
 
   constructor(private readonly deps: MoveDeps) {}
 
@@ -127,14 +127,14 @@ export class MoveTarget {
   private async receiveAll(moveId: string, details: readonly VolumeDetails[], step: CopyStep): Promise<void> {
     const { peers, moments } = this.deps
     const { sourceId: nodeId, isLast, signal } = step
-    const versions = this.versions.get(moveId) ?? new Map<string, string | undefined>()
+    const versions = this.versions.get(moveId) ?? new Map<string, string>()
     this.versions.set(moveId, versions)
     let doneBytes = 0
-    for (const { name, bytes, hasVersions } of details) {
+    for (const { name, bytes } of details) {
       await mkdir(this.folderOf(moveId), { recursive: true, mode: 0o700 })
       const folder = join(this.folderOf(moveId), name, '_data')
       const request: CopyRequest = { moveId, volume: name, isLast }
-      const version = hasVersions ? moments.newVersion() : undefined
+      const version = moments.newVersion()
       const base = (await isEmptyFolder(folder)) ? '' : versions.get(name)
       versions.delete(name)
       let receivedBytes = 0

@@ -23,7 +23,6 @@ const volumeDetails = listOf(
     createdMs: fraction,
     bytes: count,
     inodes: count,
-    hasVersions: flag,
     history: complete<ContentHistory>({
       atMs: fraction,
       bytes: count,

@@ -152,8 +152,10 @@ export class NodeStandbys {
 function readDetails(given: unknown): CopyDetails[] {
   const details = copyDetails(given, 'details')
   if (details.length === 0) throw invalid('the primary has described no volume')
-  return details.map(({ name = '', ...rest }) => {
+  return details.map(({ name = '', version, ...rest }) => {
     checkVolumeName(name)
-    return { name, labels: {}, createdMs: 0, isEmpty: false, bytes: 0, inodes: 0, ...rest }
+    if (!version) throw invalid(`the primary has named no version of volume ${name}`)
+    const empty = { labels: {}, createdMs: 0, isEmpty: false, bytes: 0, inodes: 0, isFullyCompared: false, stamp: '' }
+    return { name, version, ...empty, ...rest }
   })
 }

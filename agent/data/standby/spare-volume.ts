@@ -12,7 +12,7 @@ import type { CopyDetails } from './standby-deps.js'
 
 /** Describes the spare generation for as long as the good one has this version. */
 interface Known {
-  version: string | undefined
+  version: string
   /** The changes that the spare generation lacks. Undefined if they are not known. */
   log: ChangeLog | undefined
   /** Set if the good generation has just been checked against this digest. The spare one is checked too. */
@@ -39,15 +39,13 @@ export class SpareVolume {
   }
 
   /** `version` is that of the good generation. Throws `NoRoomError`. */
-  async catchUp(good: string, spare: string, version: string | undefined, signal: AbortSignal): Promise<void> {
+  async catchUp(good: string, spare: string, version: string, signal: AbortSignal): Promise<void> {
     const { environment, log } = this.deps
     const known = this.known?.version === version ? this.known : undefined
     const compareAll = (): Promise<void> => copyTreeLocally(good, { folder: spare, isExact: true, environment, signal })
     this.known = this.base = undefined
     try {
       if (!existsSync(spare)) await cloneTree(good, spare, environment, signal)
-      // A primary of an older release has rsync compare everything anyway.
-      else if (version === undefined) return
       else if (!known?.log?.isComplete) await compareAll()
       else {
         await applyChanges(spare, known.log.replay(good, signal))
@@ -77,14 +75,14 @@ export class SpareVolume {
     const { version } = details
     const onMismatch = (): void => this.noteMismatch(incoming.folder)
     const copy = { ...incoming, version, onMismatch, base: existsSync(incoming.folder) ? this.base : undefined }
-    const isCheckDue = details.isFullyCompared === true || !this.isInStep
+    const isCheckDue = details.isFullyCompared || !this.isInStep
     this.known = this.base = undefined
     this.isInStep = false
     let received = await receiveCopy(this.deps, copy)
     let digest: string | undefined
     // rsync has compared everything itself.
-    if (isCheckDue && version !== undefined && received.form !== 'rsync') {
-      digest = await receiveDigest(copy, version)
+    if (isCheckDue && received.form !== 'rsync') {
+      digest = await receiveDigest(copy)
       if (digest === undefined || digest !== (await digestTree(copy.folder, copy.signal))) {
         if (digest !== undefined) onMismatch()
         received = await receiveCopy(this.deps, { ...copy, base: undefined, wantsWholeSnapshot: false })

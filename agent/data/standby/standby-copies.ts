@@ -89,15 +89,13 @@ export class StandbyCopies {
       primaryId,
     }
     const others = originals.filter(({ name }) => !details.some((volume) => volume.name === name))
-    // A primary that stamps no more has returned to a disk from before its upgrade.
-    const isOlder = good?.primaryId === primaryId && hasStamps(good.volumes) && !hasStamps(details)
     // Otherwise each rollback would leave another copy of the volume on this disk, for good.
     const replaced = details.flatMap(({ name, replacedMs = [] }) =>
       replacedMs.map((createdMs) => ({ name, createdMs, isEmpty: false })),
     )
     // A loss gives a volume a new identity, which keeps its former copy aside. One that drains all day keeps its identity.
     const present = acceptsEmpty ? details.map((volume) => ({ ...volume, isEmpty: false })) : details
-    await this.replaceGood(next, isOlder ? [] : [...present, ...replaced, ...others])
+    await this.replaceGood(next, [...present, ...replaced, ...others])
     if (prepared.canShare) await this.remove(this.spare)
   }
 
@@ -234,9 +232,8 @@ export class StandbyCopies {
       bytes: count * wanted.bytes - present.bytes,
       inodes: count * wanted.inodes - present.inodes,
     })
-    const stamps = Object.fromEntries((this.record.good?.volumes ?? []).map(({ name, stamp = '' }) => [name, stamp]))
     for (const volume of details) {
-      const request: MomentRequest = { standbyId: this.id, roundId, volume: volume.name, stamps }
+      const request: MomentRequest = { standbyId: this.id, roundId, volume: volume.name }
       await this.spareOf(volume.name).receive(volume, {
         folder: this.pathOf(spare, volume.name, '_data'),
         snapshots: this.pathOf(receivedFolder, volume.name),
@@ -320,8 +317,4 @@ function withOwnSeries(labels: Record<string, string>, moveId: string): Record<s
   const series = labels[backupSeriesLabel]
   if (series === undefined || !asksForBackups(labels)) return labels
   return { ...labels, [backupSeriesLabel]: nextSeries(series, moveId) }
-}
-
-function hasStamps(volumes: readonly CopyDetails[]): boolean {
-  return volumes.some(({ stamp }) => stamp !== undefined)
 }

@@ -10,11 +10,11 @@ import type { Peers } from '#wire/peer/peers.js'
 /** The primary's description of a volume, as of the moment. */
 export interface CopyDetails extends VolumeMark, TreeSize {
   labels: Record<string, string>
-  /** These two are those of the `Moment`. A primary of an older release gives neither. */
-  version?: string
-  isFullyCompared?: boolean
-  /** See `CopyStamp`. Empty if the primary's disk refuses it. A primary of an older release gives none. */
-  stamp?: string
+  /** These two are those of the `Moment`. */
+  version: string
+  isFullyCompared: boolean
+  /** See `CopyStamp`. Empty if the primary's disk refuses it. */
+  stamp: string
   /** The earlier identities of the volume that rollbacks have replaced, and whose data the primary keeps. */
   replacedMs?: number[]
 }
@@ -50,8 +50,6 @@ export interface MomentRequest {
   standbyId: string
   roundId: string
   volume: string
-  /** By volume, of the copy that this one is to replace. A leader of an older release does not pass them. */
-  stamps?: Record<string, string>
 }
 
 export interface StandbyDeps extends CaptureDeps {

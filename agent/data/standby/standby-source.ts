@@ -8,7 +8,7 @@ import { parsePauseMax, type Moment } from '#engine/volume/volume-moments.js'
 import { maxPauseLabel } from '#model/data/backup-labels.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
 import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
-import { mapOf, shape, text } from '#model/schema/json-check.js'
+import { shape, text } from '#model/schema/json-check.js'
 import type { PeerCall } from '#wire/peer/peers.js'
 import type { CopyDetails, MomentRequest, StandbyDeps } from './standby-deps.js'
 
@@ -19,7 +19,6 @@ const momentRequest = shape<Partial<MomentRequest>>({
   standbyId: text,
   roundId: text,
   volume: text,
-  stamps: mapOf(text),
 })
 
 /** A moment that one node may read. */
@@ -78,7 +77,7 @@ export class StandbySource {
       // The two differ only if the clock was set meanwhile.
       const sinceStartMs = clock.monotonicMs() - monotonicStartMs
       const afterMs = Math.min(moment.timeMs - startMs, sinceStartMs - (clock.nowMs() - moment.timeMs), sinceStartMs)
-      const details: CopyDetails[] = []
+      const details: Omit<CopyDetails, 'version' | 'isFullyCompared' | 'stamp'>[] = []
       for (const { name, createdMs } of before) {
         const isEmpty = await isEmptyFolder(folderIn(moment, name))
         // An empty directory in place of a disk that is not mounted must not replace the good copy.
@@ -115,17 +114,15 @@ export class StandbySource {
 
   /** Sends a volume of a moment to the node that it was captured for. */
   async serve(call: PeerCall): Promise<void> {
-    const { standbyId = '', roundId = '', volume = '', stamps } = momentRequest(call.request, 'request')
+    const { standbyId = '', roundId = '', volume = '' } = momentRequest(call.request, 'request')
     const offer = this.offers.get(standbyId)
     const wanted = wantedCopy(call.request, 'request')
-    if (offer?.roundId !== roundId || (wanted.version !== undefined && wanted.version !== offer.moment.version))
+    if (offer?.roundId !== roundId || wanted.version !== offer.moment.version)
       throw unavailable('the primary no longer has the moment of this copy')
     if (offer.targetId !== call.nodeId || !offer.volumes.some(({ name }) => name === volume))
       throw new StatusError('forbidden', 'the volume was not offered to this node')
-    if (stamps) await this.compare(offer, stamps)
     const { moment, revoked } = offer
     using signal = anySignal(call.signal, revoked.signal, moment.signal)
-    // The round may have ended during the comparison.
     signal.throwIfAborted()
     offer.idleTimer?.cancel()
     try {
@@ -153,15 +150,6 @@ export class StandbySource {
 
   async releaseAll(): Promise<void> {
     await Promise.all([...this.offers.keys()].map((standbyId) => this.release(standbyId)))
-  }
-
-  /** Throws if a volume turns out to have gone back. With its new identity, the next round keeps the copy aside. */
-  private async compare(offer: Offer, stamps: Record<string, string>): Promise<void> {
-    const { volumes } = this.deps
-    const copied = offer.volumes.filter(({ name }) => Object.hasOwn(stamps, name) && volumes.has(name))
-    for (const { name } of copied) await volumes.stamps.check(name, [stamps[name] ?? ''])
-    const changed = copied.find(({ name, createdMs }) => volumes.createdMsOf(name) !== createdMs)
-    if (changed) throw unavailable(`volume ${changed.name} is no longer the one that was captured`)
   }
 
   private listReplacedIdentities(volume: string): number[] {

@@ -23,10 +23,7 @@ const question = 1
 const answer = 2
 /** A manager tells the requested node that it listens at the sender's address. The number starts with its port. */
 const managerCallKind = 3
-/**
- * These two are padded to any length, to find the size that passes. Older releases answer none of them, not even a short
- * one, and so do not look like a narrow path.
- */
+/** These two are padded to any length, to find the size that passes. */
 const sizedQuestion = 4
 const sizedAnswer = 5
 

@@ -8,7 +8,7 @@ import { unchecked, type Verdict } from './verdicts.js'
 /**
  * - `opened`: a task of the service has listened on the port, be it one that was replaced since.
  * - `never`: the nodes have watched its tasks, and none has.
- * - `unknown`: a task has not reported yet, or nobody watches, as with the containers of a Compose project and on older nodes.
+ * - `unknown`: a task has not reported yet, or nobody watches, as with the containers of a Compose project.
  */
 export type PortHistory = 'opened' | 'never' | 'unknown'
 

@@ -30,7 +30,6 @@ export async function readForecast(
   const binding = view.list('service').flatMap(({ id }) => findSurveyed(view, id) ?? [])
   const [paths, loneImages, loneNames] = await Promise.all([
     orNothing(askForPaths({ askNode: control.askNode, clock }, view, binding)),
-    // A leader of 0.5.0 does not know this call.
     orNothing(control.listLoneImages()),
     findLoneNames({ lookUp: resolveHostName, clock }, view, new Set(keys)),
   ])

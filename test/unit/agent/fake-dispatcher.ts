@@ -37,8 +37,6 @@ export class FakeDispatcher {
   isBusy = false
   /** A manager before 0.5.0 does not name its release. */
   release = currentRelease
-  /** Undefined for a leader before 0.6.0. */
-  descriptionVersion: number | undefined = 1
   descriptions: UpdateDescriptionRequest[] = []
   descriptionFailure: Error | undefined
   goodbyes = 0
@@ -65,19 +63,19 @@ export class FakeDispatcher {
           questions: [],
           node: nodeObject(),
           cleanup: false,
-          ...(this.descriptionVersion !== undefined && { descriptionVersion: this.descriptionVersion }),
+          descriptionVersion: 1,
           ...(isAtLeast(this.release, '0.5.0') && { release: this.release }),
         })
         return queue
       },
-      heartbeat: async ({ goodbye }, call) => {
+      heartbeat: async ({ goodbye, leases }, call) => {
         this.heartbeats++
         if (goodbye) this.goodbyes++
         if (this.hang)
           await new Promise((_, reject) => call.signal.addEventListener('abort', () => reject(new Error('aborted'))))
         if (this.heartbeatFailure) throw this.heartbeatFailure
         const { waitMs, reconnectSpreadMs, firstSpreadMs } = this
-        return { periodMs: 1_000, waitMs, reportDelayMs: 0, reconnectSpreadMs, firstSpreadMs }
+        return { periodMs: 1_000, waitMs, reportDelayMs: 0, reconnectSpreadMs, firstSpreadMs, ...(leases && { leases }) }
       },
       updateDescription: async (request) => {
         if (this.descriptionFailure) throw this.descriptionFailure

@@ -462,14 +462,9 @@ describe('the session of a node', () => {
     assert.deepEqual([sent, stored, dispatcher.sessions.length], [['2 h2', '3 h3'], 2, 1])
   })
 
-  for (const [where, fault] of Object.entries({
-    'the leader is of 0.5.0': { descriptionVersion: undefined },
-    'a follower of 0.5.0 forwards': { descriptionFailure: new StatusError('unsupported', 'unknown method') },
-    'the call fails': { descriptionFailure: unavailable('the connection was lost') },
-  }))
-    it(`reports a changed description in a new session if ${where}`, async () => {
+  it('reports a changed description in a new session if the call fails', async () => {
       let hostname = 'h1'
-      Object.assign(must(dispatchers['m1:2377'], 'it exists'), fault)
+      must(dispatchers['m1:2377'], 'it exists').descriptionFailure = unavailable('the connection was lost')
       const dispatcher = await start({ describe: () => describeAs(hostname) })
       hostname = 'h2'
       session.describeAgain()
@@ -495,8 +490,8 @@ describe('the session of a node', () => {
       assert.equal(dispatcher.heartbeats, heartbeats)
     })
 
-  it('sends an answer before it describes the node to a leader of 0.5.0, unless that takes long', async () => {
-    must(dispatchers['m1:2377'], 'it exists').descriptionVersion = undefined
+  it('sends an answer before it describes the node in a new session, unless that takes long', async () => {
+    must(dispatchers['m1:2377'], 'it exists').descriptionFailure = unavailable('the connection was lost')
     const dispatcher = await start({
       async onQuestion(_kind, body) {
         session.describeAgain()

@@ -31,8 +31,8 @@ export interface IncomingCopy {
   folder: string
   /** A directory for the read-only snapshots that arrive. The caller removes it with `removeCopies`. */
   snapshots: string
-  /** Undefined if the sender is of an older release, which knows only rsync. */
-  version: string | undefined
+  /** The name of the state that is wanted. */
+  version: string
   /** The version that `folder` has. Empty if it has no file, and undefined if that is not known. */
   base: string | undefined
   /** Whether to ask for a whole snapshot if there is no common one. It takes room beside what `folder` has. */
@@ -68,7 +68,7 @@ export async function receiveCopy(deps: CaptureDeps, given: IncomingCopy): Promi
   const { folder, version, base, isExact, signal } = copy
   await makeDataFolder(folder, environment)
   try {
-    const received = version === undefined ? undefined : await receiveShortCut(copy, version, environment)
+    const received = await receiveShortCut(copy, environment)
     if (received) {
       await syncFileSystem(folder)
       return received
@@ -81,14 +81,14 @@ export async function receiveCopy(deps: CaptureDeps, given: IncomingCopy): Promi
     await makeDataFolder(folder, environment)
   }
   await removeCopies(copy.snapshots, environment)
-  const stream = await copy.open({ ...(version !== undefined && { version }), ...(base !== undefined && { base }) })
+  const stream = await copy.open({ version, ...(base !== undefined && { base }) })
   await receiveTree(stream, { folder, isExact, environment, signal }, copy.onBytes)
   return { form: 'rsync' }
 }
 
 /** The sender's `digestTree` of a version. Undefined if it cannot make one. */
-export async function receiveDigest(copy: IncomingCopy, version: string): Promise<string | undefined> {
-  const verdict = await request(copy, { form: 'digest', version }, (stream) =>
+export async function receiveDigest(copy: IncomingCopy): Promise<string | undefined> {
+  const verdict = await request(copy, { form: 'digest', version: copy.version }, (stream) =>
     readFrames(stream, new PassThrough().resume(), () => undefined),
   )
   return /^[0-9a-f]{64}$/.test(verdict ?? '') ? verdict : undefined
@@ -97,10 +97,9 @@ export async function receiveDigest(copy: IncomingCopy, version: string): Promis
 /** Undefined if the sender refuses all forms. */
 async function receiveShortCut(
   copy: IncomingCopy,
-  version: string,
   environment: NodeJS.ProcessEnv,
 ): Promise<ReceivedCopy | undefined> {
-  const { folder, snapshots, base } = copy
+  const { folder, snapshots, version, base } = copy
   if (canUseSubvolumes(folder, environment)) {
     await makeReceivingFolder(snapshots, environment)
     await removeOtherCopies(snapshots, [base], environment)
@@ -108,7 +107,7 @@ async function receiveShortCut(
     if (copy.wantsWholeSnapshot) parents.push('')
     for (const parent of parents) {
       const received = await request(copy, { form: 'snapshot', version, base: parent }, (stream) =>
-        receiveSnapshot(stream, copy, version, environment),
+        receiveSnapshot(stream, copy, environment),
       )
       if (received) return received
     }
@@ -144,8 +143,7 @@ async function request<T>(
 /** The snapshot stays read-only as the base of the next, and the copy is a writable snapshot of it. */
 async function receiveSnapshot(
   stream: Duplex,
-  { folder, snapshots, onBytes }: IncomingCopy,
-  version: string,
+  { folder, snapshots, version, onBytes }: IncomingCopy,
   environment: NodeJS.ProcessEnv,
 ): Promise<ReceivedCopy> {
   const root = isSubvolume(snapshots) ? ['-m', snapshots] : []

@@ -13,7 +13,7 @@ import { encodeChanges } from './change-stream.js'
 import type { Change } from './changes.js'
 import { digestTree } from './tree-digest.js'
 
-/** A receiver's request. Nodes of older releases send none of these fields. */
+/** A receiver's request. */
 export interface WantedCopy {
   /** The stream of `btrfs send`, a stream of changes, or only the hash of the tree. Without it, a pass of rsync. */
   form?: 'snapshot' | 'changes' | 'digest'

@@ -141,7 +141,7 @@ describe('the container controller', () => {
     assert.equal(engine.containers.size, 0)
   })
 
-  it('reports a volume that only the image declares, also for a task that 0.1.0 started', async () => {
+  it('reports a volume that only the image declares, also if the stored status lacks it', async () => {
     const inspect = engine.inspect.bind(engine)
     const volumes = ['/data', '/cache'].map((Destination) => ({ Type: 'volume' as const, Destination }))
     engine.inspect = async (ref) => ({
@@ -161,7 +161,7 @@ describe('the container controller', () => {
     await end
   })
 
-  it('reports a health check that only the image defines, also for a task that 0.3.0 started', async () => {
+  it('reports a health check that only the image defines, also if the stored status lacks it', async () => {
     await running(taskOf('t'))
     const container = { containerId: engine.find(name).id, pid: 4711, exitCode: 0, imageVolume: '' }
     const upgraded = controllerOf(taskOf('t', { status: { ...taskOf('t').status, container } }))
@@ -387,13 +387,9 @@ describe('the container controller', () => {
       assert.equal(await end, 'task: non-zero exit (3)')
     })
 
-    for (const [when, change] of [
-      ['the managers give it up', { isGivenUp: true }],
-      ['a leader of 0.5.0 drops its mark', { hasDefaults: false }],
-    ] as const)
-      it(`stops it if ${when}`, async () => {
+    it('stops it if the managers give it up', async () => {
         const { controller, end } = await startLate()
-        controller.update({ ...task, ...change })
+        controller.update({ ...task, isGivenUp: true })
         assert.deepEqual([await end, engine.calls.at(-1)], ['unhealthy container: step 36', `stop ${name} 10`])
       })
   })

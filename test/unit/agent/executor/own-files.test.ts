@@ -85,7 +85,7 @@ describe("a prune of ended tasks' containers", () => {
     assert.deepEqual(listKept(...ended, ran('c', TaskState.running, 3, { desiredState: TaskState.running })), ['c'])
   })
 
-  it('leaves that of an older release if its successor waits for the files', () => {
+  it('leaves that of a task without defaults if its successor waits for the files', () => {
     const old = ran('a', TaskState.failed, 1, { hasDefaults: false })
     assert.deepEqual(listKept(old), [])
     const next = ran('b', TaskState.ready, 2, {

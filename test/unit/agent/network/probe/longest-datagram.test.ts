@@ -29,7 +29,7 @@ describe('the search for the longest datagram that passes', () => {
     }
   })
 
-  it('says nothing of a node that answers no length, as those of older releases', async () => {
+  it('says nothing of a node that answers no length', async () => {
     assert.equal((await search(() => false))[0], undefined)
   })
 
