@@ -77,10 +77,7 @@ export class HostHandover {
 }
 
 /** Undefined if no leader answers. */
-async function askLeader(
-  session: HandoverDeps['session'],
-  timeoutMs: number,
-): Promise<Handover | undefined> {
+async function askLeader(session: HandoverDeps['session'], timeoutMs: number): Promise<Handover | undefined> {
   try {
     return await session.dispatcher().describeHandover({}, { timeoutMs })
   } catch {

@@ -1,6 +1,6 @@
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import type { Task, TaskStatus } from '#model/task.js'
-import { failureMessage } from '#model/monitoring/failure-message.js'
+import { upgradeRow } from '#model/upgrade/upgrade-row.js'
 
 /**
  * This node's tasks and their progress, from which a restarted agent continues before it reaches a manager. The number
@@ -28,10 +28,7 @@ export class TaskDb {
   /** This node's own status of a task. Undefined if it has not started. */
   status(taskId: string): TaskStatus | undefined {
     const status = this.statuses.get(taskId)
-    if (!status?.failure || failureMessage(status.failure) === status.err) return status
-    // A daemon of 0.4.0 keeps the fields that it does not know when it changes the error.
-    const { failure: _, ...current } = status
-    return current
+    return status && (this.get(taskId)?.status ?? status)
   }
 
   async putTask(task: Task): Promise<void> {
@@ -47,8 +44,8 @@ export class TaskDb {
   }
 
   private withStatus(task: Task): Task {
-    const status = this.status(task.id)
-    return status === undefined ? task : { ...task, status }
+    const status = this.statuses.get(task.id)
+    return upgradeRow('task', status === undefined ? task : { ...task, status })
   }
 }
 

@@ -99,6 +99,7 @@ import { findNamedImage } from '#node/named-image.js'
 import { openPortKeeper } from '#node/ports/open-port-keeper.js'
 import { hostPorts } from '#node/beside-docker/docker-swarm.js'
 import { SwarmNode } from '#node/swarm-node.js'
+import { checkDataFormat } from '#node/upgrade/data-format.js'
 import { isTaskContainer } from '#node/volume-users.js'
 import { findVolumeDriver } from '#node/volume-drivers.js'
 import { volumeKindOf } from '#node/volume-kinds.js'
@@ -134,6 +135,7 @@ export async function startDaemon(
     scope.use(returnFreeMemory(clock))
     const rng = systemRng
     const ids = idSource(rng)
+    checkDataFormat(config['data-root'])
     // Lock the directories before anything is changed.
     if (!isHostStopping) scope.use(await claimPidfile(config.pidfile))
     const [dataRoot, execRoot] = [config['data-root'], config['exec-root']]

@@ -43,6 +43,8 @@ import { VolumePlugins } from '#engine/volume/volume-plugins.js'
 import { VolumeStore } from '#engine/volume/volume-store.js'
 import { parseUlimit } from '#model/containers/ulimit.js'
 import type { AgentHost } from '#node/agent-host.js'
+import { upgradeDataDirectory } from '#node/upgrade/data-directory.js'
+import { upgradeNetworkRecord } from '#node/upgrade/network-record.js'
 import { findRunningUsers } from '#node/volume-users.js'
 import { cacheGcSettings } from './builder-config.js'
 import { cdiFolders } from './cdi-folders.js'
@@ -109,6 +111,8 @@ export async function openHostParts(
   const execRoot = config['exec-root']
   const db = StateDb.open(join(dataRoot, 'engine.db'))
   scope.defer(() => db.close())
+  const paths = new EnginePaths(execRoot, dataRoot)
+  await upgradeDataDirectory({ dataRoot, db, unitGroup, cgroupParent: paths.cgroupParent, log })
   const events = new EventLog(clock)
   const content = new ContentStore(join(dataRoot, 'content'), ids)
   await content.recover()
@@ -258,7 +262,7 @@ export async function openHostParts(
     ids,
     log: log.child({ part: 'engine' }),
     events,
-    paths: new EnginePaths(execRoot, dataRoot),
+    paths,
     images,
     gate,
     rootfs: snapshots,
@@ -397,7 +401,7 @@ async function wireguardProgram(config: DaemonConfig): Promise<string | undefine
 
 /** The networks' state in a bucket of the database. Writes are readable at once. */
 export function networkStore(bucket: Bucket<unknown>): NetworkStore {
-  const values = new Map(bucket.list().map(({ key, value }) => [key, value]))
+  const values = new Map(bucket.list().map(({ key, value }) => [key, upgradeNetworkRecord(key, value)]))
   return {
     get: (key) => values.get(key),
     put: (key, value) => {

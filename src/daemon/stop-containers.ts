@@ -12,6 +12,7 @@ import { isAlive } from '#engine/kernel/process.js'
 import { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
 import { hasKeptSeries } from '#engine/volume/capture/kept-series.js'
 import { endStandIn } from '#node/probe-stand-in.js'
+import { checkDataFormat } from '#node/upgrade/data-format.js'
 import type { AdjustableLogger } from '#sys/logger.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
@@ -30,6 +31,7 @@ export async function handOverWithoutDaemon(config: DaemonConfig, log: Adjustabl
   const dataRoot = config['data-root']
   const late = (): Error => unavailable('it takes too long')
   try {
+    checkDataFormat(dataRoot)
     if (!(await hasKeptSeries(join(dataRoot, 'volumes'))) || !(await anyRuns(join(dataRoot, 'engine.db')))) return
     const { startDaemon } = await import('./daemon.js')
     const starting = startDaemon(config, log, () => config, { isHostStopping: true })
@@ -44,12 +46,13 @@ export async function handOverWithoutDaemon(config: DaemonConfig, log: Adjustabl
 /**
  * Stops the containers that run without a daemon, as the daemon does when the host shuts down: each gets its stop
  * signal and its time, and those with a restart policy start again with the next daemon. Throws `conflict` if a daemon
- * uses the directories.
+ * uses the directories, or if the data is of a later format.
  */
 export async function stopContainersWithoutDaemon(config: DaemonConfig, log: AdjustableLogger): Promise<void> {
   const [dataRoot, execRoot] = [config['data-root'], config['exec-root']]
   const database = join(dataRoot, 'engine.db')
   if (!existsSync(database)) return
+  checkDataFormat(dataRoot)
   const scope = new Scope()
   try {
     const clock = systemClock

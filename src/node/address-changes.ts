@@ -1,7 +1,7 @@
 import { isIP } from 'node:net'
 import { defaults } from '#model/defaults.js'
 import { interfaceWith, joinAddress, outsideAddresses, splitAddress, type Interfaces } from './addresses.js'
-import type { FollowedAddress, SwarmState } from './state-file.js'
+import type { ChosenState, FollowedAddress, SwarmState } from './state-file.js'
 
 /** An address that a node has in its swarm, while its host lacks it. */
 export interface MissingAddress {
@@ -15,7 +15,7 @@ export interface MissingAddress {
 const hostOf = (address: string): string => splitAddress(address, defaults.remoteApiPort).host
 
 /** The host's own addresses among the addresses of a node, with what is needed to recognise their successors. */
-export function addressesToFollow(state: SwarmState, interfaces: Interfaces): FollowedAddress[] {
+export function addressesToFollow(state: ChosenState, interfaces: Interfaces): FollowedAddress[] {
   const advertised = hostOf(state.advertiseAddress)
   const own = new Set([state.dataPathAddress, hostOf(state.listenAddress)])
   // Otherwise a router translates it.
@@ -23,7 +23,6 @@ export function addressesToFollow(state: SwarmState, interfaces: Interfaces): Fo
   return [...own]
     .filter((address) => address !== '0.0.0.0' && address !== '::')
     .map((address) => {
-      // Release 0.1.0 did not note the interface, and the address may have changed since.
       const device = interfaceWith(address, interfaces) ?? ''
       // An interface of the other family shows that this one is not the host's only way out, and may be a VPN.
       const elsewhere = outsideAddresses(interfaces).filter(
@@ -40,7 +39,7 @@ export function withChangedAddresses(
   nodeId: string,
   interfaces: Interfaces,
 ): SwarmState | undefined {
-  const before = state.followed ?? []
+  const before = state.followed
   const changes = new Map(before.map((one) => [one.current, successorOf(one, interfaces)]))
   if ([...changes].every(([old, next]) => old === next)) return undefined
   const now = (address: string): string => changes.get(address) ?? address
@@ -63,7 +62,7 @@ export function withChangedAddresses(
 
 export function listMissingAddresses(state: SwarmState, interfaces: Interfaces): MissingAddress[] {
   const forManagement = [state.advertiseAddress, state.listenAddress].map(hostOf)
-  return (state.followed ?? [])
+  return state.followed
     .filter(({ current }) => interfaceWith(current, interfaces) === undefined)
     .map(({ current, device }) => ({ address: current, device, isForManagement: forManagement.includes(current) }))
 }
@@ -74,11 +73,11 @@ export function listMissingAddresses(state: SwarmState, interfaces: Interfaces):
  */
 export function hasHadAddress(state: SwarmState, engineId: string, address: string): boolean {
   const isSeen = ({ current, device }: FollowedAddress): boolean => current === hostOf(address) && device !== ''
-  return state.engineId === engineId && (state.followed ?? []).some(isSeen)
+  return state.engineId === engineId && state.followed.some(isSeen)
 }
 
 /** Whether a manager listens at the advertised address and port itself, so that nothing has to translate them. */
-export function listensAsAdvertised({ advertiseAddress, listenAddress, followed = [] }: SwarmState): boolean {
+export function listensAsAdvertised({ advertiseAddress, listenAddress, followed }: SwarmState): boolean {
   const advertised = splitAddress(advertiseAddress, defaults.remoteApiPort)
   const listened = splitAddress(listenAddress, defaults.remoteApiPort)
   const anyAddress = isIP(advertised.host) === 4 ? ['0.0.0.0', '::'] : ['::']
@@ -90,7 +89,7 @@ export function listensAsAdvertised({ advertiseAddress, listenAddress, followed 
 }
 
 /** Whether the node has taken its advertised address by itself, in place of another. */
-export function hasMoved({ advertiseAddress, followed = [] }: SwarmState): boolean {
+export function hasMoved({ advertiseAddress, followed }: SwarmState): boolean {
   const host = hostOf(advertiseAddress)
   return followed.some(({ current, moved }) => current === host && moved)
 }

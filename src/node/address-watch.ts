@@ -5,13 +5,14 @@ import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import type { NodeIdentity } from '#agent/identity/node-identity.js'
 import {
   addressesToFollow,
+  hasHadAddress,
   listMissingAddresses,
   withChangedAddresses,
   type MissingAddress,
 } from './address-changes.js'
 import type { Interfaces } from './addresses.js'
 import { managerAt } from './manager-at.js'
-import type { SwarmState } from './state-file.js'
+import type { ChosenState, SwarmState } from './state-file.js'
 
 interface AddressWatchDeps {
   interfaces: () => Interfaces
@@ -39,7 +40,7 @@ export class AddressWatch implements Disposable {
   }
 
   /** The state with newly chosen addresses, prepared for their changes. */
-  follow(state: SwarmState): SwarmState {
+  follow(state: ChosenState): SwarmState {
     return { ...state, followed: addressesToFollow(state, this.deps.interfaces()), engineId: this.deps.engineId }
   }
 
@@ -47,9 +48,8 @@ export class AddressWatch implements Disposable {
    * The state with the host's present addresses. It is the same object if there is nothing to save. Throws
    * `CopyOfManagerError`, because a copy must take neither the original's vote nor its workers, nor run its tasks again.
    */
-  async update(stored: SwarmState, identity: Pick<NodeIdentity, 'nodeId' | 'role' | 'current'>): Promise<SwarmState> {
+  async update(state: SwarmState, identity: Pick<NodeIdentity, 'nodeId' | 'role' | 'current'>): Promise<SwarmState> {
     const { interfaces, clock, log } = this.deps
-    const state = stored.followed ? stored : this.follow(stored)
     const changed = withChangedAddresses(state, identity.nodeId, interfaces())
     const [old, next] = [state.advertiseAddress, (changed ?? state).advertiseAddress]
     const isManager = identity.role === NodeRole.manager
@@ -69,8 +69,8 @@ export class AddressWatch implements Disposable {
       return { ...state, followed: [] }
     }
     log.info('an address of this host has changed', { advertised: next, dataPath: changed.dataPathAddress })
-    // A state of release 0.1.0 does not tell a move from a backup, so it calls no workers.
-    return isManagerWithNewAddress && !stored.followed ? this.follow(changed) : changed
+    // A daemon that has never seen the old address on its host cannot tell a move from a backup, so it calls no workers.
+    return isManagerWithNewAddress && !hasHadAddress(state, this.deps.engineId, old) ? this.follow(changed) : changed
   }
 
   listMissing(): MissingAddress[] {

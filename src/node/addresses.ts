@@ -7,7 +7,7 @@ import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
 import type { SwarmInitOptions } from '#api/swarm/backend.js'
 import { ingressDevice } from '#engine/network/firewall/ingress-marks.js'
 import type { OutsideNetwork } from '#engine/network/outside-network.js'
-import type { SwarmState } from './state-file.js'
+import type { ChosenState } from './state-file.js'
 
 export type Interfaces = NodeJS.Dict<NetworkInterfaceInfo[]>
 
@@ -82,7 +82,7 @@ export function resolveDataPathAddress(
   advertiseAddress: string,
   listenAddress: string,
   interfaces: Interfaces,
-): Pick<SwarmState, 'dataPathAddress' | 'publicDataPathAddress'> {
+): Pick<ChosenState, 'dataPathAddress' | 'publicDataPathAddress'> {
   const advertised = splitAddress(advertiseAddress, defaults.remoteApiPort).host
   const wanted = text === '' ? advertised : ipOf(text, interfaces, 'data path')
   if (wanted === '0.0.0.0' || wanted === '::')
@@ -187,7 +187,7 @@ export function chooseAddresses(
   defaultAdvertiseAddress: string,
   interfaces: Interfaces,
   route?: ManagerRoute,
-): SwarmState {
+): ChosenState {
   const asked = resolveListenAddress(options.listenAddr, interfaces)
   const wanted = options.advertiseAddr === '' ? defaultAdvertiseAddress : options.advertiseAddr
   const advertiseAddress = resolveAdvertiseAddress(wanted, asked, interfaces, route)

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { errnoOf, internal, messageOf } from '#base/errors.js'
 import type { WeightedPeer } from '#wire/services/dispatcher-service.js'
 import { writeFileAtomic } from '#sys/atomic-file.js'
+import { upgradeSwarmState } from './upgrade/swarm-state.js'
 
 /** A node's memory of its swarm. The file is written last: without it, the node is in no swarm. */
 export interface SwarmState {
@@ -15,13 +16,16 @@ export interface SwarmState {
   publicDataPathAddress?: string
   /** The UDP port for health checks between nodes. Only a node that keeps off the ports of Docker's swarm has it. */
   probePort?: number
-  /** The addresses above that change with the host's addresses. Absent in release 0.1.0. */
-  followed?: FollowedAddress[]
-  /** The daemon that chose the addresses. Another one has restored this file. Absent in release 0.1.0. */
-  engineId?: string
+  /** The addresses above that change with the host's addresses. */
+  followed: FollowedAddress[]
+  /** The daemon that chose the addresses. Another one has restored this file. */
+  engineId: string
   /** The managers known last. */
   managers: WeightedPeer[]
 }
+
+/** A state whose addresses are not followed yet. */
+export type ChosenState = Omit<SwarmState, 'followed' | 'engineId'>
 
 /** An address of this host that the node uses. */
 export interface FollowedAddress {
@@ -40,12 +44,24 @@ export class SwarmStateFile {
   /** Exists if the managers have refused this host as a copy of another. It has their reason. */
   readonly refusalPath: string
 
-  constructor(readonly folder: string) {
+  constructor(
+    readonly folder: string,
+    private readonly follow: (state: ChosenState) => SwarmState,
+  ) {
     this.path = join(folder, 'state.json')
     this.refusalPath = join(folder, 'refused')
   }
 
   async load(): Promise<SwarmState | undefined> {
+    const stored = await this.read()
+    if (!stored) return undefined
+    const state = upgradeSwarmState(stored, this.follow)
+    // With a full disk, the next start converts it again.
+    if (state !== stored) await this.save(state).catch(() => undefined)
+    return state
+  }
+
+  private async read(): Promise<ChosenState | undefined> {
     let text: string
     try {
       text = await readFile(this.path, 'utf8')
@@ -54,7 +70,7 @@ export class SwarmStateFile {
       throw thrown
     }
     try {
-      return JSON.parse(text) as SwarmState
+      return JSON.parse(text) as ChosenState
     } catch (thrown) {
       throw internal(
         `the swarm state in ${this.path} is damaged (${messageOf(thrown)}): restore it, or leave the swarm with --force and join again`,

@@ -39,7 +39,11 @@ export class SwarmNode implements AsyncDisposable {
   private readonly addresses: AddressWatch
 
   constructor(private readonly deps: SwarmNodeDeps) {
-    this.node = new Participation(deps, (membership, reason) => this.resumer.onCopy(membership, reason))
+    this.node = new Participation(
+      deps,
+      (membership, reason) => this.resumer.onCopy(membership, reason),
+      (state) => this.addresses.follow(state),
+    )
     this.clockWatch = watchWallClock(deps.clock, (byMs) => this.resumer.onClockSet(byMs))
     this.addresses = new AddressWatch({
       // A daemon without root learns its host's addresses only when it starts. A swarm of one host uses an inner one.

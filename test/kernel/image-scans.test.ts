@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { upgradeScanSummary } from '#node/upgrade/small-records.js'
 import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -94,7 +95,7 @@ describe('scans of images', () => {
 
     const kv = new MemoryKeyValue()
     const earlier = new RecentEntries<ScanSummary>(kv.bucket('image-scans'), 1)
-    await earlier.put(id, { source: findDatabase(database).source, counts: {} })
+    await earlier.put(id, upgradeScanSummary({ source: findDatabase(database).source, counts: {} }))
     await using strict = await open(false, kv)
     assert.deepEqual(strict.scans.countsOf(id), {})
     await assert.rejects(strict.scans.requireWithinLimit('app:1', undefined, signal), {

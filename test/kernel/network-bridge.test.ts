@@ -262,7 +262,7 @@ for (const bridgeNetfilter of [false, true])
         tool(host.host, 'ip', '-4', '-o', 'address', 'show', 'skep0').match(/172[\d.]*\/16/g) ?? []
       const reopen = async (change: (stored: object) => object | undefined): Promise<void> => {
         networks[Symbol.dispose]()
-        // Leftovers of earlier versions.
+        // What another daemon has left.
         tool(host.host, 'ip', 'address', 'add', '172.30.0.1/16', 'dev', 'skep0')
         for (const { key, value } of host.store.list('')) {
           const changed = change(value as object)

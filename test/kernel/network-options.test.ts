@@ -57,7 +57,7 @@ describe("the daemon's options for networks", () => {
     assert.doesNotMatch(tool(host.host, 'nft', 'list', 'set', 'inet', 'skep', 'direct4'), /elements/)
   })
 
-  it('--bridge refuses a bridge that is missing, unless an older release created it', async () => {
+  it('--bridge refuses a bridge that is missing, unless the daemon has created it before', async () => {
     await assert.rejects(open({ bridge: 'mine' }), /bridge device with non default name mine must be created manually/)
     assert.doesNotMatch(tool(host.host, 'ip', 'link'), /mine/)
     tool(host.host, 'ip', 'link', 'add', 'mine', 'type', 'bridge')

@@ -140,7 +140,7 @@ describe('containers with users of their own', function () {
         assert.deepEqual(ownersOf(join(testedPath, 'made')), [700_000, 800_000])
       })
 
-    it('are started with a warning if it belongs to another user, as after 0.1.0', async () => {
+    it('are started with a warning if it belongs to another user', async () => {
       const { context } = host.engine
       const { log } = context
       const warned: unknown[] = []

@@ -59,7 +59,7 @@ export interface StateRecord {
   /** 0 for never. */
   startedMs: number
   finishedMs: number
-  /** Its program has not run before this time. Absent until its first start, and if 0.4.0 has made that. */
+  /** Its program has not run before this time. Absent until its first start. */
   firstStartedMs?: number
   /** Whether `stop` or `kill` was requested: then `unless-stopped` and `always` do not restart it. */
   stoppedByHand: boolean

@@ -2,7 +2,6 @@ import { conflict, invalid, notFound } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import { Container } from './container.js'
 import type { ContainerRecord } from './container-record.js'
-import { readRecord } from './stored-record.js'
 
 /** Docker's rule for names. */
 const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]+$/
@@ -15,7 +14,7 @@ export class ContainerStore {
   private readonly linking = new Set<Container>()
 
   constructor(private readonly bucket: Bucket<ContainerRecord>) {
-    for (const { value } of bucket.list()) this.index(new Container(readRecord(value)))
+    for (const { value } of bucket.list()) this.index(new Container(value))
   }
 
   all(): Container[] {

@@ -84,7 +84,7 @@ export function liftedLimits(before: Resources, after: Resources, deviceNumbers:
   return {
     pids: isLifted(({ PidsLimit }) => (PidsLimit ?? 0) > 0),
     cpuQuota: isLifted(({ NanoCpus = 0, CpuQuota = 0 }) => NanoCpus > 0 || CpuQuota > 0),
-    swap: isLifted(({ Memory = 0, MemorySwap = 0 }) => MemorySwap > 0 || (Memory > 0 && MemorySwap === 0)),
+    swap: isLifted(({ MemorySwap = 0 }) => MemorySwap > 0),
     throttles: Object.fromEntries(throttles),
   }
 }

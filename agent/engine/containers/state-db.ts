@@ -59,8 +59,8 @@ export class StateDb implements KeyValueStore {
   static open(path: string): StateDb {
     try {
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-      // The contents are private, such as environments of containers and keys of plugins. Earlier daemons made the file
-      // readable.
+      // The contents are private, such as environments of containers and keys of plugins. A copy of the file may
+      // have come with other permissions.
       for (const file of [path, `${path}-lock`]) if (existsSync(file)) chmodSync(file, 0o600)
       return new StateDb(
         open({ path, maxDbs: bucketsMax, mapSize, noSubdir: true, encoding: 'msgpack', ...ownersAlone }),
@@ -80,6 +80,11 @@ export class StateDb implements KeyValueStore {
     const bucket = new LmdbBucket<T>(this.root.openDB<T, string>({ name }), this.writes)
     this.buckets.set(name, bucket as Bucket<unknown>)
     return bucket
+  }
+
+  /** Resolves when the disk has all writes that have ended. lmdb commits first, and syncs afterwards. */
+  async flush(): Promise<void> {
+    await this.root.flushed
   }
 
   /** Waits for current writes, then closes the file. Later writes are refused with `unavailable`. */

@@ -20,7 +20,7 @@ export interface ImageRecord {
   addedAtMs: number
   /** When it last got any tag. */
   taggedAtMs?: number
-  /** When it got each of its tags, by full name. An image that an older release has tagged has only `taggedAtMs`. */
+  /** When it got each of its tags, by full name. For any other name, such as one with a digest, `taggedAtMs` counts. */
   tagTimesMs?: Record<string, number>
   /** For the tags that the deployment of a stack has given it, by full name: the `builderIdOf` that stack. */
   tagBuilders?: Record<string, string>

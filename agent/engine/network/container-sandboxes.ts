@@ -37,7 +37,7 @@ export class ContainerSandboxes {
       await removed
       throw conflict(`cannot join network of a non running container: ${mode.containerId}`)
     }
-    const sandbox: Sandbox = { containerId, mode, published: [] }
+    const sandbox: Sandbox = { containerId, mode, published: [], bindings: [] }
     // Save the record first, so that a start after a crash knows what to clean up.
     const saved = endpoints.saveSandbox(sandbox)
     try {

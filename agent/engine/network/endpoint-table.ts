@@ -1,7 +1,6 @@
 import { conflict } from '#base/errors.js'
 import type { Endpoint, Sandbox } from './endpoint.js'
 import type { NetworkStore } from './store.js'
-import { fromStoredSandbox, toStoredSandbox, type StoredSandbox } from './stored-sandbox.js'
 
 /** The endpoints of this host, by container and by network, and the sandboxes, in memory and in the store. */
 export class EndpointTable {
@@ -16,7 +15,7 @@ export class EndpointTable {
     this.pendingRemovals = stored.filter(({ leaving }) => leaving)
     for (const endpoint of stored) if (!endpoint.leaving) this.index(endpoint)
     for (const { value } of store.list('sandbox/')) {
-      const sandbox = fromStoredSandbox(value as StoredSandbox)
+      const sandbox = value as Sandbox
       this.sandboxes.set(sandbox.containerId, sandbox)
     }
   }
@@ -84,7 +83,7 @@ export class EndpointTable {
   }
   saveSandbox(sandbox: Sandbox): Promise<void> {
     this.sandboxes.set(sandbox.containerId, sandbox)
-    return this.store.put(`sandbox/${sandbox.containerId}`, toStoredSandbox(sandbox))
+    return this.store.put(`sandbox/${sandbox.containerId}`, sandbox)
   }
   deleteSandbox(containerId: string): Promise<void> {
     this.sandboxes.delete(containerId)

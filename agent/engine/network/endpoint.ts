@@ -49,8 +49,8 @@ export interface Sandbox {
   containerId: string
   mode: SandboxMode
   published: SandboxPort[]
-  /** The ports to publish, including those without a suitable endpoint yet. Missing in records of older releases. */
-  bindings?: PortBinding[]
+  /** The ports to publish, including those without a suitable endpoint yet. */
+  bindings: PortBinding[]
   /** Whether the container uses the name server at 127.0.0.11. */
   resolver?: ResolverSettings
 }

@@ -154,7 +154,7 @@ export class Networks {
   async start(forwards: readonly PortForward[], openings: readonly LinkOpening[]): Promise<void> {
     this.checkUserManagedBridge()
     for (const network of this.all()) {
-      // Earlier versions kept the addresses that other daemons had left on it.
+      // The default bridge is the daemon's own once `--bridge` no longer names it.
       if (network.adoptedDevice && this.isOwn(network)) {
         delete network.adoptedDevice
         await this.table.put(network)
@@ -172,7 +172,7 @@ export class Networks {
     if (!this.table.byName('bridge')) await this.followOptions()
   }
 
-  /** Throws `forbidden` with Docker's text if the bridge of `--bridge` is missing, unless release 0.1.0 created it. */
+  /** Throws `forbidden` with Docker's text if the bridge of `--bridge` is missing, unless the daemon has created it before. */
   private checkUserManagedBridge(): void {
     const device = userManagedBridge(this.deps.options)
     if (device === undefined || this.deps.kernel.links.find(device)) return

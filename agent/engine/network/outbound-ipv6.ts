@@ -180,7 +180,7 @@ export function configureOutboundIpv6(sandbox: OpenSandbox, endpoint: Endpoint):
   const { interfaceName, outboundIpv6Address: address } = endpoint
   const link = address === undefined ? undefined : sandbox.links.find(interfaceName)
   if (address === undefined || !link?.up) return
-  // Records of earlier releases do not tell that a container has turned IPv6 off.
+  // A privileged container may have turned IPv6 off by itself, which its record does not tell.
   if (sandbox.netns.run(() => readSysctl('net/ipv6/conf/all/disable_ipv6')) === '1') return
   sandbox.netns.run(() => writeSysctlIfPresent(`net/ipv6/conf/${interfaceName}/accept_ra`, '0'))
   switchIpv6(sandbox, interfaceName, true)

@@ -42,7 +42,7 @@ export class AppArmor {
   /** For hosts without AppArmor. */
   static readonly none = new AppArmor(usualPaths, undefined)
 
-  /** Loads the default profile, also over one of an earlier version. */
+  /** Loads the default profile, also over one that is loaded already. */
   static async open(paths = usualPaths): Promise<AppArmor> {
     const isEnabled = existsSync(paths.enabled) && readFileSync(paths.enabled, 'utf8').startsWith('Y')
     if (!isEnabled || !existsSync(paths.loaded)) return new AppArmor(paths, undefined)

@@ -29,11 +29,8 @@ export interface ScanSummary {
   /** The files of the database that it was made with. */
   source: string
   counts: SeverityCounts
-  /**
-   * The parts of the image that could not be checked. Absent in a summary of 0.1.0, whose image is therefore scanned
-   * again.
-   */
-  unchecked?: string[]
+  /** The parts of the image that could not be checked. */
+  unchecked: string[]
 }
 
 export interface ScanOptions {
@@ -116,10 +113,7 @@ export class ImageScans {
     const limit = lowestLimit(this.deps.limit, labels?.[vulnerabilityLimitLabel])
     if (!limit) return
     const image = this.deps.store.find(ref, platform)
-    const isCurrent = (): boolean => {
-      const { source, unchecked } = this.summaries.get(image.id) ?? {}
-      return source === this.database().source && unchecked !== undefined
-    }
+    const isCurrent = (): boolean => this.summaries.get(image.id)?.source === this.database().source
     if (!isCurrent())
       await this.atOnce.run(async () => {
         // The tasks of a service come together, and need only one scan.

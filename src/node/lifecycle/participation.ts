@@ -8,7 +8,7 @@ import type { ManagerStart } from '#manager/membership/open-raft.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import type { TlsIdentity } from '#wire/grpc/tls-identity.js'
 import { ManagerDisk } from '../manager-disk.js'
-import { SwarmStateFile, type SwarmState } from '../state-file.js'
+import { SwarmStateFile, type ChosenState, type SwarmState } from '../state-file.js'
 import { SwarmMembership } from '../swarm-membership.js'
 import type { SwarmNodeDeps } from './deps.js'
 
@@ -40,8 +40,9 @@ export class Participation {
   constructor(
     private readonly deps: SwarmNodeDeps,
     private readonly onCopy: (membership: SwarmMembership, reason: string) => void,
+    follow: (state: ChosenState) => SwarmState,
   ) {
-    this.files = new SwarmStateFile(join(deps.dataRoot, 'swarm'))
+    this.files = new SwarmStateFile(join(deps.dataRoot, 'swarm'), follow)
     this.identityFiles = new IdentityFiles(deps.dataRoot)
     this.disk = new ManagerDisk(this.files.folder, this.identityFiles, deps.clock, deps.log)
   }

@@ -75,7 +75,14 @@ export class FakeDispatcher {
           await new Promise((_, reject) => call.signal.addEventListener('abort', () => reject(new Error('aborted'))))
         if (this.heartbeatFailure) throw this.heartbeatFailure
         const { waitMs, reconnectSpreadMs, firstSpreadMs } = this
-        return { periodMs: 1_000, waitMs, reportDelayMs: 0, reconnectSpreadMs, firstSpreadMs, ...(leases && { leases }) }
+        return {
+          periodMs: 1_000,
+          waitMs,
+          reportDelayMs: 0,
+          reconnectSpreadMs,
+          firstSpreadMs,
+          ...(leases && { leases }),
+        }
       },
       updateDescription: async (request) => {
         if (this.descriptionFailure) throw this.descriptionFailure

@@ -6,7 +6,7 @@ import { ManagerList } from '#agent/managers.js'
 import { Reporter } from '#agent/reporter.js'
 import { Session, type SessionDeps, type SessionIdentity } from '#agent/session.js'
 import { delay } from '#base/clock.js'
-import { notFound, StatusError, unavailable } from '#base/errors.js'
+import { notFound, unavailable } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import type { NodeDescription, NodeRole } from '#model/node.js'
@@ -143,13 +143,13 @@ describe('the session of a node', () => {
   const eventuallyTaken = (count: number) => eventually(`${count} assignments`, () => taken.length === count)
 
   it('takes nothing from an outdated manager, and keeps saying goodbye until that is upgraded', async () => {
-    must(dispatchers['m1:2377'], 'it is there').release = '0.4.0'
+    must(dispatchers['m1:2377'], 'it is there').release = '0.5.0'
     const dispatcher = await start()
     await clock.advance(30_000)
-    assert.match(session.state.connected ? '' : session.state.error, /runs a release before skep 0\.5\.0/)
+    assert.match(session.state.connected ? '' : session.state.error, /runs a release before skep 0\.6\.0/)
     assert.deepEqual([dispatcher.sessions.length, dispatcher.assignmentCalls], [1, 0])
     assert.ok(dispatcher.goodbyes >= 30 && dispatcher.goodbyes === dispatcher.heartbeats)
-    dispatcher.release = '0.5.0'
+    dispatcher.release = '0.6.0'
     dispatcher.heartbeatFailure = unavailable('the manager restarts')
     await clock.advance(1_000)
     dispatcher.heartbeatFailure = undefined
@@ -463,15 +463,15 @@ describe('the session of a node', () => {
   })
 
   it('reports a changed description in a new session if the call fails', async () => {
-      let hostname = 'h1'
-      must(dispatchers['m1:2377'], 'it exists').descriptionFailure = unavailable('the connection was lost')
-      const dispatcher = await start({ describe: () => describeAs(hostname) })
-      hostname = 'h2'
-      session.describeAgain()
-      await clock.advance(20_000)
-      const sent = dispatcher.sessions.map(({ description }) => description.hostname)
-      assert.deepEqual([sent, dispatcher.descriptions], [['h1', 'h2'], []])
-    })
+    let hostname = 'h1'
+    must(dispatchers['m1:2377'], 'it exists').descriptionFailure = unavailable('the connection was lost')
+    const dispatcher = await start({ describe: () => describeAs(hostname) })
+    hostname = 'h2'
+    session.describeAgain()
+    await clock.advance(20_000)
+    const sent = dispatcher.sessions.map(({ description }) => description.hostname)
+    assert.deepEqual([sent, dispatcher.descriptions], [['h1', 'h2'], []])
+  })
 
   for (const [how, describeDisk] of Object.entries({
     fails: () => Promise.reject(unavailable('the disk of this node hangs')),

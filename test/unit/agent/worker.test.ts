@@ -114,15 +114,13 @@ describe('the worker', () => {
     assert.deepEqual(await show(9), ['complete', 8])
   })
 
-  it('reports a failure as data, and forgets data that a daemon of 0.4.0 has left beside another error', async () => {
+  it('reports a failure as data', async () => {
     const failure = { kind: 'unhealthy', output: 'no schema' } as const
     executor.prepareController = (one) => (one.scripts.start = [new TaskError(failure)])
     await give(complete(taskOf('t')))
     assert.deepEqual([last('t').err, last('t').failure], ['unhealthy container: no schema', failure])
     const db = new TaskDb(kv)
     assert.deepEqual(db.status('t')?.failure, failure)
-    await db.putStatus('t', { ...last('t'), err: 'task: non-zero exit (1)' })
-    assert.equal(db.list()[0]?.status.failure, undefined)
   })
 
   it('rejects new tasks while the disk refuses them, and still stops and removes old ones', async () => {

@@ -110,6 +110,8 @@ source 203.0.113.7`)
         listenAddress: '0.0.0.0:2377',
         advertiseAddress: '192.0.2.1:2377',
         dataPathAddress: '',
+        followed: [],
+        engineId: '',
         managers: [],
       }
       const chosen = new PortChoice(undefined, facts.boundPorts).avoidDocker(usual, '', 4790)

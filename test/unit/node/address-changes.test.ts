@@ -21,7 +21,7 @@ function joined(interfaces: Interfaces, options: Partial<Parameters<typeof choos
     { nodeId: 'me', address: state.advertiseAddress, weight: 1 },
     { nodeId: 'other', address: '10.0.0.9:2377', weight: 1 },
   ]
-  return { ...state, managers, followed: addressesToFollow(state, interfaces) }
+  return { ...state, managers, followed: addressesToFollow(state, interfaces), engineId: 'engine' }
 }
 
 /** The state after the host has had these addresses, one after another. */
@@ -93,7 +93,7 @@ describe('a node whose host changes its address', () => {
     )
   })
 
-  it('follows with a state of release 0.1.0 whose address is gone already', () => {
+  it('follows with a state whose address is gone already', () => {
     const now = { eth0: '10.0.0.6' }
     const followed = addressesToFollow(plain, host(now))
     assert.equal(after({ ...plain, followed }, now).advertiseAddress, '10.0.0.6:2377')

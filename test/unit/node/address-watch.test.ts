@@ -4,7 +4,8 @@ import { nullLogger } from '#base/log.js'
 import { NodeRole } from '#model/node.js'
 import { hasMoved } from '#node/address-changes.js'
 import { AddressWatch, CopyOfManagerError } from '#node/address-watch.js'
-import type { SwarmState } from '#node/state-file.js'
+import type { ChosenState, SwarmState } from '#node/state-file.js'
+import { upgradeSwarmState } from '#node/upgrade/swarm-state.js'
 import { systemClock } from '#sys/system-clock.js'
 import { GrpcServer } from '#wire/grpc/grpc-server.js'
 import { freePort } from '../../support/free-port.js'
@@ -14,7 +15,7 @@ describe('a manager that starts with another address, while nobody answers at th
   const tls = { certPem: '', keyPem: '', rootsPem: '', clusterId: 'swarm', nodeId: 'me' }
   const identity = { nodeId: 'me', role: NodeRole.manager, current: () => tls }
   let port: number
-  let ofOldRelease: SwarmState
+  let ofOldRelease: ChosenState
   let stored: SwarmState
 
   function watch(engineId: string, address: string): AddressWatch {
@@ -29,9 +30,12 @@ describe('a manager that starts with another address, while nobody answers at th
   }
 
   /** Where the daemon says that it is, and whether it calls the workers there. */
-  async function start(engineId: string, state: SwarmState): Promise<[string, boolean]> {
+  async function start(engineId: string, state: ChosenState): Promise<[string, boolean]> {
     using addresses = watch(engineId, '127.0.0.2')
-    const present = await addresses.update(state, identity)
+    const present = await addresses.update(
+      upgradeSwarmState(state, (chosen) => addresses.follow(chosen)),
+      identity,
+    )
     return [present.advertiseAddress, hasMoved(present)]
   }
 
@@ -40,7 +44,7 @@ describe('a manager that starts with another address, while nobody answers at th
     const advertiseAddress = `127.0.0.1:${port}`
     ofOldRelease = { listenAddress: `0.0.0.0:${port}`, advertiseAddress, dataPathAddress: '127.0.0.1', managers: [] }
     using first = watch('original', '127.0.0.1')
-    stored = await first.update(ofOldRelease, identity)
+    stored = first.follow(ofOldRelease)
   })
 
   it('moves and calls its workers', async () => {

@@ -91,6 +91,8 @@ describe("the ports of a node beside Docker's swarm", () => {
     listenAddress: `0.0.0.0:${listened}`,
     advertiseAddress: `[2001:db8::1]:${advertised}`,
     dataPathAddress: '2001:db8::1',
+    followed: [],
+    engineId: '',
     managers: [],
     ...(probePort && { probePort }),
   })

@@ -195,7 +195,7 @@ describe('a node whose certificate has ended', function () {
     const { state } = worker.member
     await swarm.offFor(100, [worker])
     const managers = [{ nodeId: swarm.host(1).id, address: (await loopbackOptions()).advertiseAddr, weight: 1 }]
-    await new SwarmStateFile(join(worker.dataRoot, 'swarm')).save({ ...state, managers })
+    await new SwarmStateFile(join(worker.dataRoot, 'swarm'), () => state).save({ ...state, managers })
     await worker.on()
     const { code, stderr } = await worker.skep(['swarm', 'join', swarm.host(1).member.state.advertiseAddress])
     assert.equal(code, 0, stderr)

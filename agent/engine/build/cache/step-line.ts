@@ -69,10 +69,7 @@ export function historyEntry(step: Step): HistoryEntry {
   return { ...shown, 'skep.step': stepKey(step) }
 }
 
-/**
- * The key of a step in a history. Steps of other builders have none, and steps of 0.1.0 have no key that `stepKey`
- * returns.
- */
+/** The key of a step in a history. Steps of other builders have none. */
 export function keyOf(entry: HistoryEntry | undefined): string | undefined {
   return entry?.['skep.step']
 }

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { readIfPresent } from '#sys/files.js'
 
 /**
@@ -48,12 +48,7 @@ function linesOf(text: string): string[] {
   return text === '' ? [] : text.replace(/\n$/, '').split('\n')
 }
 
-/** False for a file of an earlier version, or none. */
-export function isKept(path: string): boolean {
-  return existsSync(keptPath(path))
-}
-
-/** Undefined for a file from before such copies existed. */
+/** Undefined if the copy is missing. The file then counts as unedited. */
 function readKept(path: string): string | undefined {
   return readIfPresent(keptPath(path))
 }

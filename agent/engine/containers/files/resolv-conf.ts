@@ -7,7 +7,7 @@ import { planResolvConf, type HostResolvConf } from '../../network/dns/resolv-co
 import type { EndpointInfo } from '../../network/types.js'
 import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
-import { isKept, updateUnedited, writeGenerated } from './generated-file.js'
+import { updateUnedited, writeGenerated } from './generated-file.js'
 
 /** The list of servers behind systemd-resolved's stub. */
 const resolvedList = '/run/systemd/resolve/resolv.conf'
@@ -26,7 +26,6 @@ export async function writeResolvConf(
   context: EngineContext,
   container: Container,
   endpoints: readonly EndpointInfo[],
-  write: (path: string, text: string) => void = container.isUp ? updateUnedited : writeGenerated,
 ): Promise<void> {
   const { Dns, DnsSearch, DnsOptions, NetworkMode } = container.record.hostConfig
   const { dns } = context.settings
@@ -47,6 +46,7 @@ export async function writeResolvConf(
   }
   const { text, resolver } = planResolvConf(readHost(context), settings, networkSetting, resolverAddress)
   if (resolver) await context.network.serveNames(container.id, resolver)
+  const write = container.isUp ? updateUnedited : writeGenerated
   write(context.paths.resolvConf(container.id), text)
 }
 
@@ -87,8 +87,7 @@ export function followHostNameServers(context: EngineContext): () => void {
 async function follow(context: EngineContext, container: Container): Promise<void> {
   const { endpoints, hostConfig } = container.record
   if (!container.isUp || hostConfig.NetworkMode?.startsWith('container:')) return
-  // It is not known whether the user edited a file of an earlier version.
-  await writeResolvConf(context, container, endpoints, (path, text) => isKept(path) && updateUnedited(path, text))
+  await writeResolvConf(context, container, endpoints)
 }
 
 function readHost({ paths }: EngineContext): HostResolvConf {

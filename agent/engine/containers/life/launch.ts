@@ -27,7 +27,7 @@ export async function launch(context: EngineContext, container: AdmittedContaine
   context.migrationWarmer.expectMove()
   container.isTakenDown = false
   state.starting = true
-  const isFirst = state.firstStartedMs === undefined && state.startedMs === 0
+  const isFirst = state.firstStartedMs === undefined
   // The exact time below is stored only after the start, which a crash may prevent.
   if (isFirst) state.firstStartedMs = context.clock.nowMs()
   delete state.process

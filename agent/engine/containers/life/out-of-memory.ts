@@ -27,10 +27,7 @@ export function noteOutOfMemory(context: EngineContext, container: Container): b
   return true
 }
 
-/**
- * The supervisor created its mark. The bundle has a link to the watched directory, or the mark itself if an older
- * release started the container.
- */
+/** The supervisor created its mark, to which the bundle leads. */
 export function ranOutOfMemory({ paths }: Pick<EngineContext, 'paths'>, { id }: Container): boolean {
   return existsSync(join(paths.bundle(id), 'oom'))
 }

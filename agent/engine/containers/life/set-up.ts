@@ -136,7 +136,7 @@ const mounts: SetUpStep = {
         })
         await layShippedVolume(context, container, mount, findOwner)
         if (mount.copyUp) {
-          // An earlier version of the daemon created the container, and left this to the first start.
+          // The daemon ended during the container's creation, after it had saved the record and before it had filled this.
           await fillVolume(context, mount, folder, draft.rootfs)
           mount.copyUp = false
         }
@@ -173,7 +173,7 @@ const mounts: SetUpStep = {
   },
 }
 
-/** 0.1.0 stored the ids that containers see in all volumes, so a container may no longer reach what it wrote then. */
+/** A container cannot reach what was written with the host's ids, as by one without a user namespace. */
 function warnOfForeignOwner(context: EngineContext, { record }: Container, mount: MountRecord, uid: number): void {
   if (mount.type !== 'volume' || !mount.readWrite || !hasHostOwners(context, mount)) return
   const users = plannedUsers(context, record)

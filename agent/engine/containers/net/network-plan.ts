@@ -118,7 +118,7 @@ export function checkEndpoint(
 
 const linkLocalPrefixes = ['169.254.0.0/16', 'fe80::/10'].map(parseSubnet)
 
-function isLinkLocal(address: string): boolean {
+export function isLinkLocal(address: string): boolean {
   return isAddress(address) && linkLocalPrefixes.some((prefix) => containsAddress(prefix, address))
 }
 
@@ -140,8 +140,7 @@ export function endpointSettings(
   const { IPAMConfig: ipam } = asked
   const hostname = record.config.Hostname ?? ''
   const given = hasNames(network) ? [record.id.slice(0, 12), hostname].filter((name) => name !== '') : []
-  // Release 0.1.0 stored any address here, and used none.
-  const linkLocalAddresses = (ipam?.LinkLocalIPs ?? []).filter(isLinkLocal)
+  const linkLocalAddresses = ipam?.LinkLocalIPs ?? []
   return {
     containerName: record.name,
     aliases: [...new Set([...(asked.Aliases ?? []), ...given])],

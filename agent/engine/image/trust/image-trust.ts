@@ -26,7 +26,7 @@ export interface Proof {
   expiresAtMs?: number
   /**
    * The names under which the accepted signers signed the image, so that a proof for one tag does not count for
-   * another. Proofs of 0.1.0 lack it, and count for the whole repository until the next pull.
+   * another. Absent if only the signer was verified: the proof then counts for the whole repository, until the next pull.
    */
   signed?: SignedName[]
 }

@@ -18,7 +18,7 @@ export interface OverlayNames {
   watch(onChange: () => void): void
   /** The names of these networks as a record for `encodeRecord`, for the time when the daemon is away. */
   toRecord(networkIds: readonly string[]): object
-  /** The names in a record, which an earlier release may have written. Without a record there are none. */
+  /** The names in a record of `toRecord`. Without a record there are none. */
   fromRecord(record: object | undefined): OverlayNames
 }
 

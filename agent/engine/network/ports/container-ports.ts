@@ -34,7 +34,7 @@ export class ContainerPorts {
    */
   publish(sandbox: Sandbox, bindings: readonly PortBinding[]): PublishedPort[] {
     const published = this.publishNow(sandbox, bindings)
-    sandbox.bindings = [...(sandbox.bindings ?? []), ...bindings]
+    sandbox.bindings = [...sandbox.bindings, ...bindings]
     return published
   }
 
@@ -89,16 +89,12 @@ export class ContainerPorts {
   move(sandbox: Sandbox, gone?: Endpoint): boolean {
     const { publisher, endpoints } = this.deps
     const { containerId, published } = sandbox
-    if (published.length === 0) return this.publishNow(sandbox, sandbox.bindings ?? []).length > 0
+    if (published.length === 0) return this.publishNow(sandbox, sandbox.bindings).length > 0
     const sources = [...endpoints.ofContainer(containerId), ...(gone ? [gone] : [])]
     const to = this.endpointOf(containerId)
     if (!to) {
       publisher.withdraw(containerId, sources, published)
       sandbox.published = []
-      sandbox.bindings ??= published.map(({ hostPort, endpointId: _, ...port }) => ({
-        ...port,
-        hostPort: `${hostPort}`,
-      }))
       return true
     }
     const leaving = sources.filter(

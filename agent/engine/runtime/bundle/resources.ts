@@ -16,8 +16,7 @@ export function ociResources(resources: Resources, deviceNumbers: DeviceNumbers)
   const memory: NonNullable<OciResources['memory']> = {}
   if (resources.Memory) memory.limit = resources.Memory
   if (resources.MemoryReservation) memory.reservation = resources.MemoryReservation
-  // Containers of older releases have a memory limit without a swap limit.
-  const swap = resources.MemorySwap || (resources.Memory ?? 0) * 2
+  const swap = resources.MemorySwap ?? 0
   if (swap > 0) memory.swap = swap
   if (resources.MemorySwappiness !== undefined && resources.MemorySwappiness >= 0)
     memory.swappiness = resources.MemorySwappiness

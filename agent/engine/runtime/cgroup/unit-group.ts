@@ -27,8 +27,8 @@ interface UnitHierarchy {
   unit: string
   /** The directory of the group for processes that outlive the daemon. */
   outside: string
-  /** Where release 0.3.0 has put them. */
-  former: string
+  /** The directory below which this process may make groups. */
+  base: string
 }
 
 /**
@@ -51,7 +51,7 @@ export class UnitGroup {
     const hierarchies = unitHierarchies(origin).map(({ mounted, path }) => ({
       unit: join(mounted, path),
       outside: join(mounted, part, supervisorsGroupOf(containers)),
-      former: join(mounted, part, containers, 'supervisors'),
+      base: join(mounted, part),
     }))
     return new UnitGroup(hierarchies, log)
   }
@@ -63,13 +63,14 @@ export class UnitGroup {
 
   /** Moves all processes of the unit but this one. */
   async releaseAll(): Promise<void> {
-    for (const { unit, former, outside } of this.hierarchies) {
-      for (const folder of [unit, former]) {
-        const text = await readFile(join(folder, 'cgroup.procs'), 'utf8').catch(() => '')
-        const pids = text.split('\n').filter((line) => line !== '' && Number(line) !== process.pid)
-        for (const pid of pids) await this.move(Number(pid), outside)
-      }
-      await rmdir(former).catch(() => undefined)
+    for (const { unit, outside } of this.hierarchies) await this.moveAll(unit, outside)
+  }
+
+  /** Moves the processes of another group here, and removes that group. It need not exist. */
+  async takeOver(path: string): Promise<void> {
+    for (const { base, outside } of this.hierarchies) {
+      await this.moveAll(join(base, path), outside)
+      await rmdir(join(base, path)).catch(() => undefined)
     }
   }
 
@@ -82,6 +83,12 @@ export class UnitGroup {
         // Supervisors of running containers are in it, or it was never made.
       }
     }
+  }
+
+  private async moveAll(from: string, to: string): Promise<void> {
+    const text = await readFile(join(from, 'cgroup.procs'), 'utf8').catch(() => '')
+    const pids = text.split('\n').filter((line) => line !== '' && Number(line) !== process.pid)
+    for (const pid of pids) await this.move(Number(pid), to)
   }
 
   private async move(pid: number, folder: string): Promise<void> {

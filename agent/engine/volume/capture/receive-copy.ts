@@ -95,10 +95,7 @@ export async function receiveDigest(copy: IncomingCopy): Promise<string | undefi
 }
 
 /** Undefined if the sender refuses all forms. */
-async function receiveShortCut(
-  copy: IncomingCopy,
-  environment: NodeJS.ProcessEnv,
-): Promise<ReceivedCopy | undefined> {
+async function receiveShortCut(copy: IncomingCopy, environment: NodeJS.ProcessEnv): Promise<ReceivedCopy | undefined> {
   const { folder, snapshots, version, base } = copy
   if (canUseSubvolumes(folder, environment)) {
     await makeReceivingFolder(snapshots, environment)

@@ -1,7 +1,7 @@
 /** Decides which kept sets give way to what, and in which order. */
 import type { KeptRecord } from './kept-record.js'
 
-const isOfDeployment = ({ cause = 'deployment' }: KeptRecord): boolean => cause === 'deployment'
+const isOfDeployment = ({ cause }: KeptRecord): boolean => cause === 'deployment'
 
 /**
  * The ids of the sets that only live data may push out: each stack's newest snapshot, the one from before its last

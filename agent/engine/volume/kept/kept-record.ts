@@ -22,7 +22,7 @@ export interface KeptSource extends Omit<SavedSource, 'series'> {
 /** A set as its node stores it. */
 export interface KeptRecord extends Omit<KeptSet, 'sources'> {
   sources: KeptSource[]
-  /** The `SnapshotCause` of a snapshot. Release 0.5.0 names none, and its snapshots count as those of deployments. */
+  /** Set for a snapshot: its `SnapshotCause`. */
   cause?: string | undefined
   /** Set for a snapshot: how it was made, and the share of its disk that was free then. */
   taken?: { pauseMs: number; skipped: SkippedSource[]; freeShare: number }

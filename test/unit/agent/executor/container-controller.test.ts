@@ -388,10 +388,10 @@ describe('the container controller', () => {
     })
 
     it('stops it if the managers give it up', async () => {
-        const { controller, end } = await startLate()
-        controller.update({ ...task, isGivenUp: true })
-        assert.deepEqual([await end, engine.calls.at(-1)], ['unhealthy container: step 36', `stop ${name} 10`])
-      })
+      const { controller, end } = await startLate()
+      controller.update({ ...task, isGivenUp: true })
+      assert.deepEqual([await end, engine.calls.at(-1)], ['unhealthy container: step 36', `stop ${name} 10`])
+    })
   })
 
   it('says what the health check printed last, on one line of limited length', async () => {

@@ -81,10 +81,7 @@ const families = [4, 6] as const
 const gatewayModeOf = (family: Family): string => bridgeOption[`gatewayMode${family}`]
 const gatewayModes = ['nat', 'nat-unprotected', 'routed', 'isolated']
 
-/**
- * Refuses gateway modes that a new network cannot have, with Docker's texts. Older releases stored any text. Throws
- * `invalid`.
- */
+/** Refuses gateway modes that a new network cannot have, with Docker's texts. Throws `invalid`. */
 export function checkGatewayModes({ options = {}, internal = false }: Pick<NetworkSpec, 'options' | 'internal'>): void {
   for (const family of families) {
     const name = gatewayModeOf(family)

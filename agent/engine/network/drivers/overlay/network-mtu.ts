@@ -49,7 +49,7 @@ export function networkMtuOf(
   const device = Math.max(fitting, mtuMinOf(network))
   if (setting || pathMtu <= defaultMtu || !isHttpNetwork(network)) return { device, tcp: fitting }
   // Jumbo frames seldom leave a cloud's region, so routes use them only if the swarm's setting says that they pass. The
-  // devices still accept them: older nodes send them on connections that are open.
+  // devices still accept them: connections that were opened under another setting go on sending them.
   const safe = isTunnelled ? encryptedOverlayMtu(paddedTunnelMtu(defaultMtu, address)) : overlayMtu(defaultMtu, address)
   return { device, tcp: Math.min(fitting, safe) }
 }

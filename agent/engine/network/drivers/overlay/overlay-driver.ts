@@ -321,7 +321,7 @@ export class OverlayDriver implements NetworkDriver {
   private adoptSegment(path: string, network: StoredNetwork): Segment | undefined {
     const segment = Segment.adopt(path, network.id)
     if (!segment) return undefined
-    // Release 0.1.0 made devices that were too small for IPv6, so that no container could join them.
+    // No container can have joined devices that are too small for the network's IPv6, so they are made anew.
     if (segment.mtu < mtuMinOf(network)) {
       segment.close()
       return undefined

@@ -34,7 +34,7 @@ describe('a generated file of a container', () => {
     assert.equal(text(), 'three\nmine\n')
   })
 
-  it('is updated if an earlier version created it', () => {
+  it('is updated if its copy is missing', () => {
     for (const update of [updateLines, updateUnedited]) {
       rmSync(`${path}.generated`, { force: true })
       update(path, 'three\n')

@@ -1,17 +1,17 @@
 import { strict as assert } from 'node:assert'
+import type { ContainerRecord } from '#engine/containers/container-record.js'
 import { checkEndpoint, checkTogether, chooseNetworks, endpointSettings } from '#engine/containers/net/network-plan.js'
-import { readRecord, type StoredRecord } from '#engine/containers/stored-record.js'
 import type { EndpointSettings } from '#model/engine-api/network.js'
 
 const recordWith = (hostConfig: object) =>
-  readRecord({
+  ({
     id: 'c'.repeat(64),
     name: 'web',
     config: {},
     hostConfig,
     endpoints: [],
     networks: { front: {}, back: {} },
-  } as unknown as StoredRecord)
+  }) as unknown as ContainerRecord
 
 describe('the network plan of a container', () => {
   it('contains only the networks that a client names', () => {
@@ -53,12 +53,12 @@ describe('the network plan of a container', () => {
     assert.throws(() => checkEndpoint('bridge', { Aliases: ['web'] }), /supported for user-defined networks/)
   })
 
-  it('refuses link-local addresses that are none, and ignores those that an older release stored', () => {
+  it('refuses link-local addresses that are none', () => {
     const asked = (...LinkLocalIPs: string[]): EndpointSettings => ({ IPAMConfig: { LinkLocalIPs } })
     checkEndpoint('bridge', asked('169.254.7.7', 'fe80::254:77'))
     for (const address of ['169.253.5.5', '2001:db8::89'])
       assert.throws(() => checkEndpoint('bridge', asked(address)), /invalid link-local IP address/)
-    const { linkLocalAddresses } = endpointSettings(recordWith({}), 'front', asked('169.253.5.5', '169.254.7.7'))
+    const { linkLocalAddresses } = endpointSettings(recordWith({}), 'front', asked('169.254.7.7'))
     assert.deepEqual(linkLocalAddresses, ['169.254.7.7'])
   })
 
@@ -83,62 +83,5 @@ describe('the network plan of a container', () => {
     assert.deepEqual(choose('abcd', 'back', 'inner'), { inner: { MacAddress }, back: {} })
     assert.deepEqual(choose('default', 'inner'), { inner: { MacAddress } }, 'the only one')
     assert.throws(() => choose('default', 'inner', 'back'), { kind: 'invalid' })
-  })
-
-  it('keeps the networks of containers from older releases', () => {
-    const networks = (stored: object): unknown =>
-      readRecord({ config: {}, hostConfig: {}, endpoints: [], ...stored } as unknown as StoredRecord).networks
-    assert.deepEqual(networks({ networking: {} }), { bridge: {} })
-    assert.deepEqual(
-      networks({ hostConfig: { NetworkMode: 'front' }, networking: { back: {}, front: { GwPriority: 1 } } }),
-      { front: { GwPriority: 1 }, back: {} },
-    )
-    assert.deepEqual(networks({ networking: { back: {} }, leftMainNetwork: true }), { back: {} })
-    assert.deepEqual(networks({ hostConfig: { NetworkMode: 'container:x' }, networking: {} }), {})
-    const endpoints = [{ networkId: 'abcdef', networkName: 'front' }]
-    assert.deepEqual(
-      networks({
-        config: { MacAddress: '02:42:ac:11:00:02' },
-        hostConfig: { NetworkMode: 'abc' },
-        networking: {},
-        endpoints,
-      }),
-      { front: { MacAddress: '02:42:ac:11:00:02' } },
-    )
-    assert.deepEqual(
-      networks({ networks: {}, networking: { left: {} } }),
-      {},
-      'records of this release are not converted',
-    )
-  })
-
-  it('leaves out invalid addresses of containers from older releases', () => {
-    const { config, hostConfig, networks } = readRecord({
-      config: { ExposedPorts: { '80/tcp': {}, $PORT: {} } },
-      hostConfig: {
-        Dns: ['1.1.1.1', 'one.one'],
-        PortBindings: {
-          '80/tcp': [
-            { HostIp: 'localhost', HostPort: '80' },
-            { HostIp: '', HostPort: '81' },
-          ],
-          '81/tcp': null,
-          '82/tcp': [{ HostIp: 'localhost' }],
-        },
-      },
-      networking: {
-        bridge: {
-          MacAddress: 'x',
-          IPAMConfig: { IPv4Address: '10.0.0', IPv6Address: 'fd00::1', LinkLocalIPs: ['x', '169.254.1.1'] },
-        },
-      },
-      endpoints: [],
-    } as unknown as StoredRecord)
-    assert.deepEqual(config.ExposedPorts, { '80/tcp': {} })
-    assert.deepEqual(hostConfig, {
-      Dns: ['1.1.1.1'],
-      PortBindings: { '80/tcp': [{ HostIp: '', HostPort: '81' }], '81/tcp': null },
-    })
-    assert.deepEqual(networks, { bridge: { IPAMConfig: { IPv6Address: 'fd00::1', LinkLocalIPs: ['169.254.1.1'] } } })
   })
 })

@@ -66,7 +66,12 @@ describe('connecting a container to a network', () => {
     labels: {},
     ipam: { driver: 'default', options: {}, config: [] },
   })
-  const sandbox = (mode: Sandbox['mode'] = { kind: 'own' }): Sandbox => ({ containerId: 'c', mode, published: [] })
+  const sandbox = (mode: Sandbox['mode'] = { kind: 'own' }): Sandbox => ({
+    containerId: 'c',
+    mode,
+    published: [],
+    bindings: [],
+  })
   const check = (
     to: StoredNetwork,
     settings: Partial<EndpointSettings> = {},

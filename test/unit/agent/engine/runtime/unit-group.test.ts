@@ -33,10 +33,10 @@ describe('the cgroup of the daemon under systemd', () => {
     assert.equal(moved(''), '9')
   })
 
-  it("gives the supervisors a share of their own, also those that are still in the containers' group", async () => {
+  it('gives the supervisors a share of their own, also those that it takes over from another group', async () => {
     mkdirSync(join(root, 'skep-1/supervisors'), { recursive: true })
     writeFileSync(join(root, 'skep-1/supervisors/cgroup.procs'), '9\n')
-    await open(`0::${unit}\n`).releaseAll()
+    await open(`0::${unit}\n`).takeOver('/skep-1/supervisors')
     const read = (file: string): string => readFileSync(join(root, 'skep-1-supervisors', file), 'utf8')
     assert.deepEqual([moved(''), read('cpu.weight'), read('memory.low')], ['9', '200', '64M'])
   })

@@ -99,7 +99,7 @@ describe('a stored proof', () => {
     assert.throws(() => trust.requireProof(digest, tagged('3')), /was not verified on this host/)
   })
 
-  it('a proof of release 0.1.0 keeps its containers starting', async () => {
+  it('a proof without signed names keeps its containers starting', async () => {
     const bucket = new MemoryKeyValue().bucket<Proof>('proofs')
     await bucket.put(`${digest} r.test/app`, { keys: [mark] })
     new ImageTrust({ bucket, clock: new ManualClock() }, { policy }).requireProof(digest, tagged('1'))

@@ -1,9 +1,10 @@
 import { isAddress, isMacAddress } from '#model/networks/address-text.js'
 import type { ContainerConfig, HostConfig } from '#model/engine-api/container.js'
 import type { EndpointSettings } from '#model/engine-api/network.js'
-import { readablePorts } from './config-merge.js'
-import type { ContainerRecord, NetworksOfContainer } from './container-record.js'
-import { mainNetwork } from './net/network-plan.js'
+import { readablePorts } from '#engine/containers/config-merge.js'
+import type { ContainerRecord, NetworksOfContainer } from '#engine/containers/container-record.js'
+import { isLinkLocal, mainNetwork } from '#engine/containers/net/network-plan.js'
+import { withSwapLimit } from '#engine/containers/resource-changes.js'
 
 /** A record from any release. */
 export type StoredRecord = Omit<ContainerRecord, 'networks'> & {
@@ -14,9 +15,37 @@ export type StoredRecord = Omit<ContainerRecord, 'networks'> & {
   leftMainNetwork?: true
 }
 
-/** Converts a record of an older release to the current format. */
-export function readRecord(stored: StoredRecord): ContainerRecord {
-  if (stored.networks) return { ...stored, networks: stored.networks }
+export function upgradeContainer(stored: StoredRecord): ContainerRecord {
+  return withFirstStart(withSwap(withLinkLocalOnly(withNetworks(stored))))
+}
+
+/** Up to 0.4.0, only the last start was noted. The program cannot have run before its container was created. */
+function withFirstStart(record: ContainerRecord): ContainerRecord {
+  const { state, createdMs } = record
+  if (state.firstStartedMs !== undefined || state.startedMs === 0) return record
+  return { ...record, state: { ...state, firstStartedMs: Math.min(createdMs, state.startedMs) } }
+}
+
+/** The first records have a memory limit without the swap limit that their containers got. */
+function withSwap(record: ContainerRecord): ContainerRecord {
+  const hostConfig = withSwapLimit(record.hostConfig)
+  return hostConfig === record.hostConfig ? record : { ...record, hostConfig }
+}
+
+/** 0.1.0 stored any address as a link-local one, and used none. */
+function withLinkLocalOnly(record: ContainerRecord): ContainerRecord {
+  let { networks } = record
+  for (const [name, settings] of Object.entries(networks)) {
+    const addresses = settings.IPAMConfig?.LinkLocalIPs ?? []
+    if (addresses.every(isLinkLocal)) continue
+    const IPAMConfig = { ...settings.IPAMConfig, LinkLocalIPs: addresses.filter(isLinkLocal) }
+    networks = { ...networks, [name]: { ...settings, IPAMConfig } }
+  }
+  return networks === record.networks ? record : { ...record, networks }
+}
+
+function withNetworks(stored: StoredRecord): ContainerRecord {
+  if (stored.networks) return stored as ContainerRecord
   const { networking = {}, leftMainNetwork, ...record } = stored
   const networks = formerNetworks(record, networking, leftMainNetwork ?? false)
   return {
