@@ -1,10 +1,10 @@
 import type { ServiceSpec } from '#model/service.js'
 import type { ChangeDeps } from './deps.js'
 import { withInheritedVolumes } from './inherited-volumes.js'
-import { withVolumesFrom } from '../specs/defaults/volumes-from.js'
-import { withDefaultVolumes } from '../specs/defaults/volumes.js'
+import { listVolumeOwners, withVolumesFrom } from '../specs/defaults/volumes-from.js'
+import { checkVolumesPerReplica, withDefaultVolumes } from '../specs/defaults/volumes.js'
 
-/** Adds the volumes that a stack's file does not name. Inherited ones come first, because they already have data. */
+/** Adds the volumes that a stack's file does not name. Inherited ones come first, because they already have data. Throws `invalid`. */
 export async function withImpliedVolumes(
   deps: ChangeDeps,
   specs: readonly ServiceSpec[],
@@ -12,10 +12,17 @@ export async function withImpliedVolumes(
 ): Promise<ServiceSpec[]> {
   const inherited = await withInheritedVolumes(deps, specs)
   const view = deps.store.view()
-  const name = (spec: ServiceSpec): ServiceSpec => withDefaultVolumes(view, spec, getsDefaults)
+  const owners = new Set(inherited.flatMap(listVolumeOwners).map((owner) => owner.name))
+  const name = (spec: ServiceSpec): ServiceSpec =>
+    withDefaultVolumes(view, spec, { getsDefaults, areShared: owners.has(spec.name) })
   const findOwner = (service: string): ServiceSpec | undefined => {
     const sent = inherited.find((spec) => spec.name === service)
     return sent ? name(sent) : view.byName('service', service)?.spec
   }
-  return inherited.map((spec) => name(withVolumesFrom(view, spec, findOwner)))
+  return inherited.map((spec) => {
+    const sent = withVolumesFrom(spec, findOwner)
+    const named = name(sent)
+    checkVolumesPerReplica(view, sent, named)
+    return named
+  })
 }

@@ -109,7 +109,7 @@ export interface Admitted {
 
 /**
  * Decides whether a service may have a spec. Throws the first fault that is new. One that the stored spec has too is only
- * a warning: an older release has accepted it, or the swarm has changed since, and the service must stay manageable.
+ * a warning: the swarm or its checks have changed since, and the service must still restart, scale and be corrected.
  * Before that, it throws all that the actor has no right to, new or not.
  */
 export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...rest }: Candidate): Admitted {

@@ -8,7 +8,6 @@ import type { Feature } from '#model/settings/setting.js'
 import { agentFeatureOf, featuresOfSpec } from '#model/settings/settings.js'
 import { isWanted, writtenSources } from '#model/task.js'
 import { forEach, once, type CheckContext, type Check } from './check.js'
-import { useDefaultVolumes } from './defaults/volume-release.js'
 import { checkManagersHave, managersBefore, useRelease } from '../store/releases.js'
 import type { WriteTx } from '../store/store.js'
 
@@ -58,5 +57,4 @@ function refuseOlder(nodes: readonly Node[], { name, since }: Feature, where: st
 export function useServiceFeatures(tx: WriteTx, spec: ServiceSpec): void {
   for (const { name, since } of featuresOf(spec))
     if (managersBefore(tx, since).length === 0) useRelease(tx, since, name)
-  useDefaultVolumes(tx, spec)
 }

@@ -1,13 +1,6 @@
 /* What a new spec means for migrations. The loop of the start order does the rest. */
 import { failureMessage } from '#model/monitoring/failure-message.js'
-import {
-  awaitedNamesOf,
-  mayStart,
-  RestartCondition,
-  type Service,
-  type ServiceSpec,
-  type StartOrder,
-} from '#model/service.js'
+import { awaitedNamesOf, mayStart, type Service, type ServiceSpec, type StartOrder } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { runsOrRestarts } from '#model/services/restart-policy.js'
@@ -75,17 +68,6 @@ export function skipMigration<T extends Written>(
   if (next.spec.mode.kind !== 'replicated' || !isAwaited(tx, next.spec, alongside)) return next
   const order = { waitsFor: '', followed: next.startOrder?.followed ?? {}, skipsRun: true }
   return { ...next, startOrder: isRunningMigration(tx.base, old) ? waitingFor(order, old) : order }
-}
-
-/**
- * 0.4.0 has given the restart condition `on-failure` to a migration whose file names none. It keeps that
- * until something else changes, because the new condition alone would make it run again.
- */
-export function withoutNeedlessRun(tx: ReadTx, old: Service, spec: ServiceSpec): ServiceSpec {
-  const { restart } = spec.task
-  if (restart?.condition !== RestartCondition.none || !isMigration(tx, old)) return spec
-  const kept = { ...spec, task: { ...spec.task, restart: { ...restart, condition: RestartCondition.onFailure } } }
-  return !hasFailed(old) && makesSameTasks(old.spec, kept) ? kept : spec
 }
 
 /** If a migration has failed, deploying the same file runs it again, as `compose up` does. */

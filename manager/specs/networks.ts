@@ -21,7 +21,7 @@ function notForServices(name: string): StatusError {
 }
 
 /**
- * The spec with its networks given by id, as it is stored. Networks that older clients name beside the task move into it.
+ * The spec with its networks given by id, as it is stored. Networks that Docker's old API versions name beside the task move into it.
  * An unknown network keeps its name, so that `networkChecks` can report it.
  */
 export function withNetworkIds(tx: ReadTx, spec: ServiceSpec): ServiceSpec {

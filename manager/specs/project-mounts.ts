@@ -1,5 +1,5 @@
 /*
- * Docker's client and older skep commands send each path of a project as a bind of the client's own absolute path. A file, or
+ * Docker's client sends each path of a project as a bind of the client's own absolute path. A file, or
  * an earlier revision, may also still bind a directory that has become a volume. Neither must lead a task away from its data.
  */
 import type { MountSpec } from '#model/containers/container-spec.js'

@@ -27,7 +27,7 @@ import { portName, portsClash } from '#model/networks/port-access.js'
 const replicasMax = 100_000
 const portMax = 65_535
 
-/** A service keeps the name it has, which an older release may have accepted. */
+/** No update can correct a service's name, so only a new one is checked. */
 export const checkName: Check = once((spec, { present }) => {
   if (spec.name !== present?.spec.name) validateAnnotations(spec)
 })

@@ -3,10 +3,9 @@ import { splitReference } from '#model/images/image-reference.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import type { ServiceSpec } from '#model/service.js'
 import { limited } from '#model/settings/warnings.js'
-import { containerNameLabel, containerNameOf } from '#model/stacks/container-name.js'
+import { containerNameOf } from '#model/stacks/container-name.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
-import { isSameRevision } from '../stacks/rules/same-revision.js'
 import type { ReadTx } from '../store/store.js'
 import { shownServiceName } from './access/shown-names.js'
 import type { CheckContext } from './check.js'
@@ -23,11 +22,11 @@ export interface SettledNames {
   spec: ServiceSpec
   /** Warnings about the names that the service asks for and does not get. */
   withheld: string[]
-  /** Warnings about container names that it shares with another holder, as an earlier release has allowed. */
+  /** Warnings about container names that it shares with another holder, such as a container that has joined the network later. */
   doubled: string[]
 }
 
-/** The spec without the container names that others hold. A service keeps each name that it has, so no task restarts. */
+/** The spec without the container names that others hold. A service keeps each name that it has, because its clients use it. */
 export function settleContainerNames(asked: ServiceSpec, context: Context, rights: Rights): SettledNames {
   const { tx, present } = context
   const [withheld, doubled]: [string[], string[]] = [[], []]
@@ -52,7 +51,7 @@ export function settleContainerNames(asked: ServiceSpec, context: Context, right
   })
   const spec = withheld.length > 0 ? { ...asked, task: { ...asked.task, networks } } : asked
   return {
-    spec: present ? withoutNewsOfLabel(spec, present.spec) : spec,
+    spec,
     withheld: limited(withheld, 'names are taken'),
     doubled: limited(doubled, 'names are shared'),
   }
@@ -66,7 +65,7 @@ function findHolder(
   { tx, present, takenOverNodes = [] }: Context,
   rights: Rights,
 ): string | undefined {
-  // A revision of an earlier release lacks the label.
+  // Docker's client sends no label.
   const isOwn = [spec, present?.spec].some((one) => one && containerNameOf(one) === name)
   const other = listForeign(tx, spec, networkId).find(
     (one) => namesOn(one, networkId).includes(name) && (isOwn || containerNameOf(one) === name),
@@ -84,13 +83,6 @@ function findHolder(
           !takenOverNodes.includes(nodeId),
       )
   return isOfContainer ? 'a container outside the stack' : undefined
-}
-
-/** The label alone is no reason to change a service that an earlier release has deployed, or to run a job again. */
-function withoutNewsOfLabel(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
-  if (containerNameOf(old) !== undefined || containerNameOf(spec) === undefined) return spec
-  const { [containerNameLabel]: _, ...labels } = spec.labels
-  return isSameRevision(old, { ...spec, labels }) ? { ...spec, labels } : spec
 }
 
 /** Warnings about aliases that a service of another stack has too, such as the service's key in the file. */

@@ -3,17 +3,14 @@ import { mayStart, type Service, type ServiceSpec } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
 import { withRolloutVerdict } from '#model/services/rollout-record.js'
 import { isAsleep } from '#model/services/sleep.js'
-import { stopFeature, stopsSince, type ServiceStop } from '#model/services/stop.js'
+import type { ServiceStop } from '#model/services/stop.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { isSameRevision } from '../stacks/rules/same-revision.js'
-import { useRelease } from '../store/releases.js'
 import type { WriteTx } from '../store/store.js'
 import { nextRollout } from './rollouts.js'
 import { withWorked } from './worked.js'
 
-/** Throws `conflict` while a manager is too old. */
 export function stopService(tx: WriteTx, old: Service, stop: ServiceStop): void {
-  useRelease(tx, stopsSince, stopFeature)
   if (stop.isNew) return tx.update('service', { ...old, stop })
   const { sleep: _phase, move: _move, ...service } = withWorked(tx, old, stop.sinceMs)
   // Whoever waits for the last change must not take the stop for its success.

@@ -22,7 +22,7 @@ import { warnOfStopFirst, withDefaultVolumes } from './defaults/volumes.js'
 import { useServiceFeatures } from './features.js'
 import { failedDigestsAfter } from './followed-images.js'
 import { findReplacedServices, releaseSuccessors, type StackFile } from './replaced-services.js'
-import { holdForMigration, skipMigration, withoutNeedlessRun, withRetry } from './migration-order.js'
+import { holdForMigration, skipMigration, withRetry } from './migration-order.js'
 import { withProjectMounts } from './project-mounts.js'
 import { firstRollout, isWithoutRollout, nextRollout } from './rollouts.js'
 import { withScheduleIfValid } from './schedule.js'
@@ -118,11 +118,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
   if (isNewSpec && !isRollback && !origin.isRestore) checkDatabaseWriters(admitted.spec, { tx, id, alongside, actor })
   // Only an admitted spec has the ids of its networks, and can be compared with the stored one.
   if (change.cause === 'update')
-    admitted.spec = withRetry(
-      tx,
-      change.service,
-      file ? withRevival(tx, change.service, withoutNeedlessRun(tx, change.service, admitted.spec)) : admitted.spec,
-    )
+    admitted.spec = withRetry(tx, change.service, file ? withRevival(tx, change.service, admitted.spec) : admitted.spec)
   // An automatic rollback takes away only what the failed update has brought.
   if (change.cause !== 'failed-update') {
     if (present) checkUpdateUnprotected(tx, present, admitted.spec, alongside)

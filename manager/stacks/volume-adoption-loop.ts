@@ -8,22 +8,16 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 class VolumeAdoption implements LoopHandler {
   readonly name = 'volume adoption'
   private readonly due = new Set<string>()
-  /** The services that wait for the upgrade of a node. */
-  private readonly waiting = new Set<string>()
 
   constructor(private readonly deps: LoopDeps) {}
 
   reset(tx: ReadTx): void {
     this.due.clear()
-    this.waiting.clear()
     for (const { id, spec } of tx.list('service')) if (adoptsVolumes(spec)) this.due.add(id)
   }
 
   observe(change: StoreChange): void {
-    if (change.table === 'node') {
-      for (const id of this.waiting) this.due.add(id)
-      this.waiting.clear()
-    } else if (change.table === 'service') {
+    if (change.table === 'service') {
       const { id, spec } = change.object
       if (
         adoptsVolumes(spec) &&
@@ -43,7 +37,7 @@ class VolumeAdoption implements LoopHandler {
     this.due.clear()
     await batch(store, ids, (tx, id) => {
       const service = tx.get('service', id)
-      if (service && !adoptVolumes(tx, service)) this.waiting.add(id)
+      if (service) adoptVolumes(tx, service)
     })
   }
 }

@@ -1,4 +1,4 @@
-import { hasGivenName } from '#model/data/default-volumes.js'
+import { isNamedAfterPath } from '#model/data/default-volumes.js'
 import { stackMountPrefix } from '#model/data/directory-location.js'
 import { cleanPath } from '#model/data/task-data.js'
 import type { NodeId } from '#model/ids.js'
@@ -22,7 +22,7 @@ export function recordMounts(tx: WriteTx, { spec: { name: serviceName, labels, t
     const [id, written] = [prefix + target, paths.get(target)]
     const isOfPath =
       mount.type === 'bind' ? written !== undefined : mount.volume?.labels[replacedPathLabel] !== undefined
-    if (!isOfPath && !(defaults && hasGivenName(serviceName, mount))) continue
+    if (!isOfPath && !(defaults && isNamedAfterPath(serviceName, mount))) continue
     const place = { source: mount.source, target, nodeId: '' as NodeId, nodeName: '', role: 'mount' as const }
     const record = { ...place, id, serviceName, stack, mount, ...(written !== undefined && { written }) }
     const known = tx.get('directoryLocation', id)

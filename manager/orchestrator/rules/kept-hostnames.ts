@@ -1,4 +1,4 @@
-/* Lets a replica keep a host name that is not its usual one: that of a container which an older release or Compose started. */
+/* Lets a replica keep a host name that is not its usual one: that of a container which Compose or `stack deploy` started. */
 import { slotCountOf } from '#model/data/local-volumes.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service, ServiceSpec } from '#model/service.js'
@@ -61,7 +61,7 @@ export function withSavedHostnames(tx: ReadTx, service: Service, spec: ServiceSp
     : spec
 }
 
-/** The names for a service that is created. A backup of 0.5.0 has none, so those of the service that it replaces count. */
+/** The names for a service that is created. Where a backup has none, those of the service that it replaces count. */
 export function restoredHostnames(before: ReadTx, spec: ServiceSpec): KeptHostnames {
   const former = before.byName('service', spec.name)
   return { ...(former && listHostnames(before, former)), ...spec.defaults?.hostnames?.kept }

@@ -6,10 +6,8 @@ import { groupBy } from '#base/group.js'
 import { listUnnamedPaths, withVolumesAt } from '#model/data/default-volumes.js'
 import { namesVolumesForFailover } from '#model/data/failover.js'
 import { imageVolumePathsOf, keepsData } from '#model/data/task-data.js'
-import { runsAtLeast } from '#model/release.js'
 import { taskSpecsEqual } from '#model/schema/equality.js'
 import type { Service, ServiceSpec, TaskSpec } from '#model/service.js'
-import { composeRuleSince } from '#model/stacks/stack-defaults.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
@@ -17,7 +15,6 @@ import { withDefaults } from './fill.js'
 import { chooseVolumeName, identifyImage } from './volumes.js'
 import { lastStarted } from '../../data/rules/volume-homes.js'
 import { entriesOf } from '../../stacks/rules/stack-entries.js'
-import { managersBefore } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
 /** Each changed task brings its spec into the transaction. The others follow in the next one. */
@@ -30,21 +27,15 @@ export const adoptsVolumes = (spec: ServiceSpec): boolean =>
 
 export const hasUnnamedVolumes = (task: Task): boolean => listPaths(task).length > 0
 
-/**
- * Adds the mounts to the service, its tasks and its revisions at once, so nothing is replaced. Returns false if that has to
- * wait for the upgrade of a node.
- */
-export function adoptVolumes(tx: WriteTx, service: Service): boolean {
+/** Adds the mounts to the service, its tasks and its revisions at once, so nothing is replaced. */
+export function adoptVolumes(tx: WriteTx, service: Service): void {
   const { id, spec } = service
   const stack = spec.labels[stackLabel]
-  if (!adoptsVolumes(spec) || stack === undefined || !keepsData(spec)) return true
+  if (!adoptsVolumes(spec) || stack === undefined || !keepsData(spec)) return
   const tasks = listPresentTasks(tx, service)
   const reported = imageVolumePathsOf(tasks.filter((task) => identifyImage(task.spec) === identifyImage(spec.task)))
   const paths = [...listUnnamedPaths(spec.task), ...reported].sort()
-  if (paths.length === 0 && !tasks.some(hasUnnamedVolumes)) return true
-  const nodes = tasks.flatMap(({ nodeId }) => tx.get('node', nodeId) ?? [])
-  if (managersBefore(tx, composeRuleSince).length > 0 || !nodes.every((node) => runsAtLeast(node, composeRuleSince)))
-    return false
+  if (paths.length === 0 && !tasks.some(hasUnnamedVolumes)) return
 
   const nameIn = (task: TaskSpec, some: readonly string[]): TaskSpec =>
     withVolumesAt(task, stack, some, (path) => chooseVolumeName(tx, spec, path, spec.task.container?.mounts ?? []))
@@ -58,7 +49,7 @@ export function adoptVolumes(tx: WriteTx, service: Service): boolean {
   })
   for (const task of changed.sort((a, b) => isOfOtherVersion(b) - isOfOtherVersion(a)).slice(0, tasksMax))
     tx.update('task', task)
-  if (named === spec.task) return true
+  if (named === spec.task) return
 
   for (const entry of entriesOf(tx, stack, 'service', spec.name))
     if (entry.service && isCurrent(entry.service.task))
@@ -68,7 +59,6 @@ export function adoptVolumes(tx: WriteTx, service: Service): boolean {
       })
   const context = { tx, id, present: service, isRollback: false, isFromFile: false, alongside: undefined }
   tx.update('service', { ...service, spec: withDefaults(withVolumes(spec, named, reported), context) })
-  return true
 }
 
 /** The next deployment keeps the default volumes that the record of the image has. */

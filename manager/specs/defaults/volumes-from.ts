@@ -1,46 +1,44 @@
 /* A client knows what a file mounts, but not the `VOLUME`s of its images. So the leader completes `volumes_from`. */
 import type { MountSpec } from '#model/containers/container-spec.js'
-import { eachSlot, isDefaultVolume, volumesFromLabel } from '#model/data/default-volumes.js'
+import { eachSlot, isDefaultVolume, isNamedAfterPath, volumesFromLabel } from '#model/data/default-volumes.js'
 import { cleanPath } from '#model/data/task-data.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { identifyImage } from './volumes.js'
-import type { ReadTx } from '../../store/store.js'
 
 const ownersMax = 50
+
+/** The services whose default volumes this one mounts. It starts after them. */
+export function listVolumeOwners({ labels }: ServiceSpec): { name: string; readOnly: boolean }[] {
+  const { [volumesFromLabel]: text, [stackLabel]: stack } = labels
+  if (text === undefined || stack === undefined) return []
+  return text.split(',', ownersMax).map((entry) => {
+    const [key = '', access] = entry.split(':')
+    return { name: `${stack}_${key}`, readOnly: access === 'ro' }
+  })
+}
 
 /**
  * Mounts the default volumes of the first replica of each service that the label names. `findOwner` returns a spec with
  * its default volumes.
  */
-export function withVolumesFrom(
-  tx: ReadTx,
-  spec: ServiceSpec,
-  findOwner: (name: string) => ServiceSpec | undefined,
-): ServiceSpec {
-  const { [volumesFromLabel]: text, ...labels } = spec.labels
-  const stack = labels[stackLabel]
+export function withVolumesFrom(spec: ServiceSpec, findOwner: (name: string) => ServiceSpec | undefined): ServiceSpec {
+  const owners = listVolumeOwners(spec)
   const { container } = spec.task
-  if (text === undefined || stack === undefined || !container) return spec
-  const present = tx.byName('service', spec.name)?.spec
-  // A service that has run without these volumes gets them when it is replaced anyway.
-  const waits =
-    present !== undefined &&
-    !(volumesFromLabel in present.labels) &&
-    identifyImage(present.task) === identifyImage(spec.task)
+  if (owners.length === 0 || !container) return spec
   const mounts = [...container.mounts]
-  for (const [key, access] of text.split(',', ownersMax).map((entry) => entry.split(':'))) {
-    const owner = findOwner(`${stack}_${key ?? ''}`)
-    if (owner?.labels[stackLabel] !== stack) continue
+  for (const { name, readOnly } of owners) {
+    const owner = findOwner(name)
+    if (!owner || owner.labels[stackLabel] !== spec.labels[stackLabel]) continue
     for (const mount of owner.task.container?.mounts ?? []) {
-      if (!isDefaultVolume(owner.name, mount)) continue
+      if (!isNamedAfterPath(owner.name, mount)) continue
       const index = mounts.findIndex(({ target }) => cleanPath(target) === cleanPath(mount.target))
       const written = mounts[index]
-      if (written?.source === mount.source) mounts[index] = ofFirstReplica(written)
-      else if (!written && !waits) mounts.push(ofFirstReplica({ ...mount, readOnly: access === 'ro' }))
+      if (!written) mounts.push(ofFirstReplica({ ...mount, readOnly }))
+      else if (written.source === mount.source && isDefaultVolume(owner.name, mount))
+        mounts[index] = ofFirstReplica(written)
     }
   }
-  return { ...spec, ...(waits && { labels }), task: { ...spec.task, container: { ...container, mounts } } }
+  return { ...spec, task: { ...spec.task, container: { ...container, mounts } } }
 }
 
 /** Only the owner's image fills the volume. */

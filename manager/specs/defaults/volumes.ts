@@ -1,57 +1,56 @@
 /* Gives a spec its default volumes: see `src/model/data/default-volumes.ts`. */
+import { invalid } from '#base/errors.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
 import {
   defaultVolumeName,
   eachSlot,
-  formerVolumeName,
-  hasGivenName,
   isDefaultVolume,
+  isNamedAfterPath,
   isUnnamedVolume,
   listUnnamedPaths,
   withVolumesAt,
 } from '#model/data/default-volumes.js'
 import { stackMountPrefix } from '#model/data/directory-location.js'
 import { namesVolumesForFailover } from '#model/data/failover.js'
+import { slotCountOf } from '#model/data/local-volumes.js'
 import { cleanPath, findUncoveredPaths, keepsData } from '#model/data/task-data.js'
-import { volumeLocationId } from '#model/data/volume-location.js'
 import { volumePolicyLabel } from '#model/data/volume-policy.js'
-import { NodeState, type Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { UpdateOrder, type ServiceSpec, type TaskSpec } from '#model/service.js'
+import { atLargestScale } from '#model/services/autoscale.js'
 import type { ImageTraits } from '#model/services/defaults-record.js'
-import { composeRuleSince } from '#model/stacks/stack-defaults.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { needsFormerNames } from './volume-release.js'
 import { hasDefaults } from '../../stacks/rules/defaults.js'
 import type { ReadTx } from '../../store/store.js'
 
 const pastMountsMax = 500
+const leftVolumesMax = 5_000
 
-const isOlder = (node: Node): boolean => node.status.state !== NodeState.down && !runsAtLeast(node, composeRuleSince)
 const mountsOf = ({ task }: ServiceSpec): readonly MountSpec[] => task.container?.mounts ?? []
 const targetsOf = (mounts: readonly MountSpec[]): string[] => mounts.map(({ target }) => cleanPath(target))
 
 /**
  * Names the volumes that the spec and its image leave without a name. Where the image is not known, the service keeps the
  * default volumes that it has had. The leader adds the others when a node reports them: see `adoptVolumes`.
+ * Volumes that `areShared` with another service cannot wait for that, because it would create them empty.
  */
-export function withDefaultVolumes(tx: ReadTx, spec: ServiceSpec, getsDefaults = false): ServiceSpec {
+export function withDefaultVolumes(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  { getsDefaults = false, areShared = false } = {},
+): ServiceSpec {
   const stack = spec.labels[stackLabel]
   if (stack === undefined || !keepsData(spec)) return spec
   const present = tx.byName('service', spec.name)?.spec
   if (!(getsDefaults || hasDefaults(tx, stack) || namesVolumesForFailover(spec)))
     return withKeptVolumes(spec, stack, present)
   const earlier = present ? mountsOf(present) : listMountsBeforeRemoval(tx, stack, spec.name)
-  const named = targetsOf(earlier.filter((mount) => hasGivenName(spec.name, mount)))
+  const named = targetsOf(earlier.filter((mount) => isNamedAfterPath(spec.name, mount)))
   const image = spec.defaults?.image ?? present?.defaults?.image
   const wanted = new Set([...listUnnamedPaths(spec.task), ...(image?.volumes.map(cleanPath) ?? named)])
   // Another order of the mounts would replace the tasks.
   const kept = named.filter((path) => wanted.delete(path))
-  // An older node would keep the first image's code in the volume for good.
-  const unnamed = listUnnamedPaths(spec.task).filter((path) => wanted.has(path))
-  if (unnamed.length > 0 && tx.list('node').some(isOlder)) for (const path of unnamed) wanted.delete(path)
-  const added = [...wanted].sort().filter((path) => !present || !awaitsAdoption(present, spec, path))
+  const added = [...wanted].sort().filter((path) => !present || areShared || !awaitsAdoption(present, spec, path))
   const task = withVolumesAt(spec.task, stack, [...kept, ...added], (path) => chooseVolumeName(tx, spec, path, earlier))
   return task === spec.task ? spec : { ...spec, task }
 }
@@ -64,14 +63,38 @@ function withKeptVolumes(spec: ServiceSpec, stack: string, present: ServiceSpec 
   return task === spec.task ? spec : { ...spec, task }
 }
 
-/** `earlier` are the mounts that the service has had. */
+/** A volume keeps its name, so one that exists comes before the usual name. `earlier` are the mounts that the service has had. */
 export function chooseVolumeName(tx: ReadTx, spec: ServiceSpec, path: string, earlier: readonly MountSpec[]): string {
-  const former = formerVolumeName(spec.name, path)
   const old = earlier.find(({ target }) => cleanPath(target) === path)
-  // The records of a removed service last as long as its volumes.
-  const wasLeft = !tx.byName('service', spec.name) && tx.get('volumeLocation', volumeLocationId(former, spec.name))
-  if (old ? old.source === former : wasLeft || needsFormerNames(tx, spec)) return former
-  return defaultVolumeName(spec.name, path, spec.mode.kind === 'global' ? undefined : eachSlot)
+  const candidates = old
+    ? [old]
+    : listLeftVolumes(tx, spec.name).map((source) => ({ type: 'volume' as const, source, target: path }))
+  const kept = candidates.find((mount) => isNamedAfterPath(spec.name, mount) && !isDefaultVolume(spec.name, mount))
+  return kept?.source ?? defaultVolumeName(spec.name, path, spec.mode.kind === 'global' ? undefined : eachSlot)
+}
+
+/** The volumes of a removed service whose names begin with its own. Their records last as long as they do. */
+function listLeftVolumes(tx: ReadTx, service: string): string[] {
+  if (tx.byName('service', service)) return []
+  return tx
+    .byIdPrefix('volumeLocation', service, leftVolumesMax)
+    .flatMap(({ serviceName, volume }) => (serviceName === service ? volume : []))
+}
+
+/**
+ * Throws `invalid` if replicas would begin to share a volume, although the file asks for one each: a kept name has no slot.
+ * `sent` is the spec before `withDefaultVolumes`. Replicas that share it already have their data there, and go on.
+ */
+export function checkVolumesPerReplica(tx: ReadTx, sent: ServiceSpec, named: ServiceSpec): void {
+  const isSingle = (spec: ServiceSpec): boolean => (slotCountOf(atLargestScale(spec)) ?? Infinity) <= 1
+  const present = tx.byName('service', named.name)?.spec
+  if (!present || !isSingle(present) || named.mode.kind !== 'replicated' || isSingle(named)) return
+  const written = mountsOf(sent).map(({ source }) => source)
+  const shared = mountsOf(named).find((mount) => !written.includes(mount.source) && !isDefaultVolume(named.name, mount))
+  if (shared)
+    throw invalid(
+      `the replicas of ${named.name} would share the volume ${shared.source}, which has its data in ${shared.target}. Mount a volume there in the file: that one to share it, or one whose name ends with ${eachSlot} for an empty volume each`,
+    )
 }
 
 function listMountsBeforeRemoval(tx: ReadTx, stack: string, service: string): MountSpec[] {

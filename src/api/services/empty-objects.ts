@@ -14,7 +14,7 @@ import { withSilentFields } from './silent-fields.js'
 /** Reads a spec with its settings in their stored spelling, and notes which empty objects the client has sent. */
 export const decodeServiceSpec: Check<ServiceSpec> = (value, path) => {
   const spec = respellSpec(serviceSpec.fromJson(value, path))
-  // A stack that an earlier release has stored must stay unchanged when it is deployed again.
+  // Docker's client and skep send different empty objects for one file, and must get the same spec.
   if (isOfStack(spec.labels)) return withSilentFields(spec, value)
   const { ContainerSpec: container, Resources: sent } = (value as ServiceSpecJson | null)?.TaskTemplate ?? {}
   const { limits, reservations } = spec.task.resources ?? {}

@@ -4,7 +4,7 @@ const isDefault = (isolation: string | undefined): boolean => isolation === '' |
 
 /**
  * The spec with the stored word for the default isolation. Answers say `default` for both words, as Docker's do. To the
- * managers, including managers of 0.1.0, the words differ: a client that sends back what it read would replace every
+ * managers, the words differ: a client that sends back what it read would replace every
  * task.
  */
 export function withIsolationOf(stored: ServiceSpec | undefined, spec: ServiceSpec): ServiceSpec {

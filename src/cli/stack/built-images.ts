@@ -89,9 +89,7 @@ export function useBuildsInMounts(
     const built = findBuild(name)
     const before = mountsOf(present?.Spec).find(({ Source }) => Source === name)
     const hasBuild = before?.ImageOptions?.Skep?.FixedImage !== undefined
-    // 0.4.0 has mounted builds by their tag. An id for the same content would only restart the tasks.
-    const isSame = before && !hasBuild && (built?.tags?.some((tag) => isSameImageName(tag, name)) ?? true)
-    if (built ? !isSame : hasBuild && isResolved)
+    if (built || (hasBuild && isResolved))
       mount.ImageOptions = { ...mount.ImageOptions, Skep: { FixedImage: built ? { WantedID: built.id } : {} } }
   }
 }

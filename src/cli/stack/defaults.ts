@@ -1,26 +1,10 @@
-import { conflict, invalid, kindOf } from '#base/errors.js'
+import { invalid, kindOf } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import type { Changes } from '#client/plans.js'
-import { isAtLeast } from '#model/release.js'
-import { defaultsSince, explainOlderManagers } from '#model/stacks/stack-defaults.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
 import { listCreatablePaths } from './compose-rule/host-paths.js'
 import type { StackFile } from './load.js'
 import { scopedName } from './names.js'
-
-/**
- * Whether a deployment of the stack has the defaults of `skep deploy`: it asks for them, or the stack has them. Throws
- * `conflict` if it asks for them in vain.
- */
-export async function findHasDefaults(
-  api: EngineApi,
-  present: StackJson | undefined,
-  isAsked = false,
-): Promise<boolean> {
-  if (present?.Defaults) return true
-  if (isAsked) await checkManagers(api)
-  return isAsked
-}
 
 export async function findStack(api: EngineApi, stack: string): Promise<StackJson | undefined> {
   try {
@@ -30,17 +14,6 @@ export async function findStack(api: EngineApi, stack: string): Promise<StackJso
     if (['notFound', 'unsupported', 'forbidden'].includes(kindOf(thrown))) return undefined
     throw thrown
   }
-}
-
-/** The daemon refuses for older managers too, but only after the builds. */
-async function checkManagers(api: EngineApi): Promise<void> {
-  // Not every user may see the nodes.
-  const managers = await api.nodes.list({ role: ['manager'] }).catch(() => [])
-  const older = managers.flatMap(({ Description: { Hostname: name, Engine: engine } = {} }) =>
-    isAtLeast(engine?.EngineVersion ?? '', defaultsSince) ? [] : `${name} (${engine?.EngineVersion})`,
-  )
-  if (older.length > 0)
-    throw conflict(`${explainOlderManagers(older)}. Until then, "skep stack deploy" works as before`)
 }
 
 /** A pipe whose first command has failed gives an empty file, and a full disk a truncated one. */

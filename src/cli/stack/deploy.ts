@@ -4,7 +4,7 @@ import type { Context } from '../context.js'
 import type { Deployed } from './apply.js'
 import { StackBuilds } from './builds.js'
 import { withImageNames } from './built-images.js'
-import { checkHasServices, findHasDefaults, findStack } from './defaults.js'
+import { checkHasServices, findStack } from './defaults.js'
 import { prepareDeployment, type DeploymentInput, type DeployOptions } from './deployment/deployment.js'
 import { printUnseenNotes, rehearseIfAsked, reviewIfNeeded, showPlan } from './deployment/plan.js'
 import { approveBuilds, sendChanges } from './deployment/send.js'
@@ -33,7 +33,7 @@ export async function deployStack(
   if (ifPlan !== undefined && !options.build) await builds.takeFromPlan(withImageNames(file, stack), ifPlan)
   const present = await findStack(context.api, stack)
   const isCopy = present?.Copy !== undefined
-  const hasDefaults = await findHasDefaults(context.api, present, options.defaults)
+  const hasDefaults = Boolean(options.defaults) || Boolean(present?.Defaults)
   if (hasDefaults) checkHasServices(stack, file)
   const input = { context, stack, file, options: { ...options, hasDefaults, isCopy }, builds }
   const deployed = await deployWith(input).catch((thrown: unknown) => {

@@ -1,6 +1,5 @@
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { chosenPortsLabel, ignoreKeysLabel } from '#model/hosts/migration.js'
-import { hasDefaultPolicy } from './compose-rule/restart-rule.js'
 
 /**
  * Docker's clients sort some lists of a file, and write `restart: always` out. A service that one of them has made keeps
@@ -24,7 +23,9 @@ export function keepEquivalents(spec: ServiceSpec, present: ServiceSpec): void {
     present.EndpointSpec?.Ports,
     (port) => `${port.PublishedPort}:${port.TargetPort}/${port.Protocol}`,
   )
-  if (!task.RestartPolicy && policy && hasDefaultPolicy(present)) task.RestartPolicy = policy
+  const isDefaultPolicy =
+    policy?.Condition === 'any' && policy.Delay === undefined && !policy.MaxAttempts && !policy.Window
+  if (!task.RestartPolicy && isDefaultPolicy) task.RestartPolicy = policy
 }
 
 /** A migration writes the ports that Docker has chosen into the spec, while the file still leaves them open. */

@@ -1,5 +1,5 @@
 /* A file may set labels for a volume that it does not mount, by the name that skep has given to it. */
-import { defaultVolumeName, eachSlot, formerVolumeName, hasGivenName } from '#model/data/default-volumes.js'
+import { eachSlot, isNamedAfterPath } from '#model/data/default-volumes.js'
 import { cleanPath } from '#model/data/task-data.js'
 import type { Mount } from '#model/engine-api/container.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
@@ -52,11 +52,9 @@ function ensureMounts({ spec, present }: Target, name: string, hasDefaults: bool
   if (named.length > 0 || !container || !getsNames) return named
   const withoutSlot = (text: string): string => text.replace(`.${eachSlot}`, '').replace(/\.\d+$/, '')
   const isNamed = (path: string): boolean =>
-    [defaultVolumeName(service, path, undefined), formerVolumeName(service, path)].some((one) =>
-      [name, withoutSlot(name)].includes(one),
-    )
+    [name, withoutSlot(name)].some((source) => isNamedAfterPath(service, { type: 'volume', source, target: path }))
   const known = [...mountsOf(spec), ...mountsOf(present?.Spec)].flatMap(({ Type, Source = '', Target = '' }) =>
-    Type === 'volume' && (Source === '' || hasGivenName(service, { type: Type, source: Source, target: Target }))
+    Type === 'volume' && (Source === '' || isNamedAfterPath(service, { type: Type, source: Source, target: Target }))
       ? cleanPath(Target)
       : [],
   )

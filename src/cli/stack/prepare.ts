@@ -1,7 +1,7 @@
 import { invalid, kindOf, StatusError } from '#base/errors.js'
 import { joinWords } from '#base/words.js'
 import type { Network } from '#model/engine-api/network.js'
-import type { ContainerSpec, ServiceSpec } from '#model/engine-api/swarm.js'
+import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { shortName } from '#model/stacks/stack.js'
 import type { Context } from '../context.js'
 import { StackBuilds, type BuildOptions } from './builds.js'
@@ -20,7 +20,6 @@ import { Mistakes } from './mistakes.js'
 import { listStackServices, scopedName } from './names.js'
 import { noSharing, planSharing } from './namespaces/sharing.js'
 import { dataOf, networksOf, type StackData, type StackNetworks } from './networks-and-data.js'
-import { checkManagersKnowFailover } from './older-nodes.js'
 import { noPaths } from './paths/decide.js'
 import { placePaths } from './paths/path-mounts.js'
 import { PathPlan } from './paths/path-plan.js'
@@ -91,7 +90,6 @@ export async function prepareStack(
   )
   const services = Object.entries(named.services)
   const asWritten = convertFile(named, stack)
-  await checkManagersKnowFailover(context.api, asWritten.unordered)
   const project = await options.findProject?.()
   const listPresent = () => listStackServices(context.api, stack)
   const { file, decided } = options.hasDefaults
@@ -123,7 +121,7 @@ export async function prepareStack(
   const deployed = new Map(present.map((service) => [shortName(stack, service.Spec?.Name ?? ''), service]))
   const isBuilt = options.build !== undefined || builds.awaitApproval
   const kept = dropIgnoredByDocker(file, stack, present)
-  const sharing = options.hasDefaults ? await planSharing(context.api, stack, kept.file, deployed) : noSharing
+  const sharing = options.hasDefaults ? planSharing(stack, kept.file, deployed) : noSharing
   const unshared = sharing.adapt(written)
   context.stderr.write(
     ignoredOptions(unshared, impliedNames(unshared.services), isBuilt, deployed, options.hasDefaults),
@@ -144,7 +142,7 @@ export async function prepareStack(
   const targets = specs.map((spec): Target => ({ spec, present: there.get(spec.Name ?? ''), unpinned: [] }))
   const notes = [...(shipment?.notes ?? []), ...sharing.notes]
   if (options.hasDefaults) {
-    notes.push(...(await applyComposeMeaning(context, { stack, isCopy: options.isCopy ?? false }, kept.file, targets)))
+    notes.push(...applyComposeMeaning({ stack, isCopy: options.isCopy ?? false }, kept.file, targets))
     for (const data of [objects.secrets, objects.configs]) allowEmptyData(data)
     await removeAddedCr(context, stack, file, objects)
   }
@@ -221,20 +219,12 @@ async function refuseMissingNetworks(
   }
 }
 
-/** Earlier releases wrote the default path of a config as `/site`, docker writes `site`, and both are the same file. */
-function keepConfigPaths(container: ContainerSpec | undefined, before: ContainerSpec | undefined): void {
-  const paths = new Set(before?.Configs?.map(({ File: file }) => file?.Name))
-  for (const { File: file } of container?.Configs ?? [])
-    if (file?.Name !== undefined && !paths.has(file.Name) && paths.has(`/${file.Name}`)) file.Name = `/${file.Name}`
-}
-
 /** Keeps what the service has and the file does not say, so that tasks are replaced only for real changes. */
 function keepUnwritten({ stderr }: Context, { spec, present }: Target): void {
   if (!present) return
   for (const warning of keepInherited(spec, present.Spec ?? {})) stderr.write(`${warning}\n`)
   const task = (spec.TaskTemplate ??= {})
   task.ForceUpdate = present.Spec?.TaskTemplate?.ForceUpdate ?? 0
-  keepConfigPaths(task.ContainerSpec, present.Spec?.TaskTemplate?.ContainerSpec)
   keepEquivalents(spec, present.Spec ?? {})
   confirmPublicPorts(spec, present.Spec ?? {})
 }

@@ -38,11 +38,6 @@ function checksumOf(text: string): string {
   return sum.toString(16).padStart(8, '0')
 }
 
-/** The name that 0.5.0 gave the volumes of databases. Such a volume keeps its name, and all replicas share it. */
-export function formerVolumeName(service: string, target: string): string {
-  return `${service}${cleanPath(target)}`.replaceAll(/[^\w.-]/g, '-')
-}
-
 type NamedMount = Pick<MountSpec, 'type' | 'source' | 'target'>
 
 export function isDefaultVolume(service: string, { type, source, target }: NamedMount): boolean {
@@ -50,9 +45,13 @@ export function isDefaultVolume(service: string, { type, source, target }: Named
   return [eachSlot, undefined].some((slot) => source === defaultVolumeName(service, target, slot))
 }
 
-/** Whether this or an earlier release would give the volume its name. */
-export function hasGivenName(service: string, mount: NamedMount): boolean {
-  return isDefaultVolume(service, mount) || mount.source === formerVolumeName(service, mount.target)
+/**
+ * Whether the volume's name consists of the service's and the path: `shop_db.data.N`, or `shop_db-data`. Such a volume has
+ * that path's data, so it stays there for as long as the path needs a volume and the file names no other.
+ */
+export function isNamedAfterPath(service: string, mount: NamedMount): boolean {
+  const withDashes = `${service}${cleanPath(mount.target)}`.replaceAll(/[^\w.-]/g, '-')
+  return isDefaultVolume(service, mount) || (mount.type === 'volume' && mount.source === withDashes)
 }
 
 /** Whether the mount asks for a volume without a name, in which a task can keep files on its node. */

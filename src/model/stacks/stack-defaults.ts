@@ -4,11 +4,6 @@ export const defaultsSince = '0.5.0'
 /** The release from which a stack with the defaults is never worse off than under Compose. */
 export const composeRuleSince = '0.6.0'
 
-/** Each of `older` is the name of a manager with its release: `h2 (0.4.0)`. */
-export function explainOlderManagers(older: readonly string[]): string {
-  return `"skep deploy" needs skep ${defaultsSince} on all managers: first upgrade ${older.join(', ')}`
-}
-
 /** Tells users what the defaults mean for a stack as a whole. */
 export const stackDefaultsText =
   'a failed deployment is rolled back, and what you delete from the Compose file is removed, except data'

@@ -110,7 +110,7 @@ export const allowedDifferences: readonly AllowedDifference[] = [
   {
     compose:
       "`/var/run/docker.sock` is Docker's socket, and shows every container of the project. `use_api_socket` adds your registry logins.",
-    skep: "It is skep's socket, and shows the containers of one node. Only a new service gets it from `use_api_socket`, without logins.",
+    skep: "It is skep's socket, and shows the containers of one node. `use_api_socket` mounts it without logins.",
     reason: 'skep runs the containers, and your passwords stay with you.',
   },
   {

@@ -5,7 +5,6 @@ import { EngineApi } from '#client/engine.js'
 import { ensurePredefinedNetworks } from '#manager/allocator/initial-networks.js'
 import type { Service } from '#model/service.js'
 import { isWanted } from '#model/task.js'
-import { followAdvice } from '#test/support/advice.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { runLine } from './support/run-line.js'
 
@@ -78,17 +77,19 @@ describe('a Compose file in a stack with the defaults', () => {
     assert.equal(daemon.manager.running(service('worker').id).length, 1)
   })
 
-  it('replaces no task of a service that was deployed with the meaning of Swarm', async () => {
-    const file = `web: {image: app, environment: {A: "{{json .}}"}, tmpfs: ["/run:exec,size=1m", /tmp],
-      volumes: ["/var/run/docker.sock:/s"]}, db: {image: app, restart: always}`
-    await deploy(file)
+  it('gives a service that was deployed with the meaning of Swarm the spec of a new one, and says so', async () => {
+    const keys = `{image: app, environment: {A: "{{json .}}"}, tmpfs: ["/run:exec,size=1m", /tmp],
+      volumes: ["/var/run/docker.sock:/s"]}`
+    await deploy(`old: ${keys}`)
     await turnOn()
-    const said = await deploy(file)
-    assert.deepEqual([tasksOf('web').length, tasksOf('db').length], [1, 1])
-    assert.match(said, /homepage_web keeps its bind of \/var\/run\/docker\.sock/)
-    await followAdvice(skep, said, 'tmpfs.ts: service update --mount-rm')
+    const file = `old: ${keys}, fresh: ${keys}`
+    const { stdout } = await skep('stack deploy --plan --resolve-image never -c - homepage', `services: {${file}}`)
+    assert.match(stdout, /^old: .*restart policy.* \(restarts 1 task/m)
+    assert.match(await deploy(file), /homepage_old gets skep's socket in place of/)
+    const [old, fresh] = ['old', 'fresh'].map((name) => ({ ...service(name).spec.task, networks: [] }))
+    assert.deepEqual(old, fresh)
     await deploy(file)
-    assert.deepEqual(mountsOf('web').find(({ target }) => target === '/run')?.tmpfs?.options, ['exec'])
+    assert.equal(tasksOf('old').length, 2)
   })
 
   it('passes on the options of a tmpfs, also those that are added later', async () => {
@@ -109,7 +110,7 @@ describe('a Compose file in a stack with the defaults', () => {
     assert.equal(mountsOf('proxy')[0]?.source, '/var/run/docker.sock')
   })
 
-  it('gives a new service the socket for use_api_socket, and restarts none that runs without', async () => {
+  it('gives a service the socket for use_api_socket, and says so once', async () => {
     await turnOn()
     const wanting = (name: string, more = ''): string => `${name}: {image: app, use_api_socket: true, ${more}}`
     const services = [
@@ -120,14 +121,18 @@ describe('a Compose file in a stack with the defaults', () => {
     await deploy('old: {image: app}')
     const said = await deploy(services.join(', '))
     assert.match(said, /homepage_fresh gets skep's socket for use_api_socket/)
-    assert.match(said, /homepage_old keeps running without the socket/)
+    assert.match(said, /homepage_old gets skep's socket for use_api_socket/)
     assert.doesNotMatch(said, /Ignoring/)
     assert.doesNotMatch(await deploy(services.join(', ')), /gets skep's socket/)
     assert.deepEqual(
       ['old', 'fresh', 'both'].map((name) => mountsOf(name).map(({ source, target }) => `${source}:${target}`)),
-      [[], ['/var/run/skep.sock:/var/run/docker.sock'], ['/var/run/skep.sock:/run/docker.sock']],
+      [
+        ['/var/run/skep.sock:/var/run/docker.sock'],
+        ['/var/run/skep.sock:/var/run/docker.sock'],
+        ['/var/run/skep.sock:/run/docker.sock'],
+      ],
     )
-    assert.deepEqual([tasksOf('old').length, tasksOf('fresh').length], [1, 1])
+    assert.deepEqual([tasksOf('old').length, tasksOf('fresh').length], [2, 1])
   })
 
   it('is not refused for what Compose takes', async () => {

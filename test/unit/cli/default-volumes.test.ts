@@ -1,11 +1,9 @@
 import { strict as assert } from 'node:assert'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
-import { managerReleaseMin } from '#manager/store/releases.js'
 import { defaultVolumeName } from '#model/data/default-volumes.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { questions } from '#model/questions/questions.js'
-import { currentRelease } from '#model/release.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { serveManager, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
@@ -33,7 +31,6 @@ describe('the default volumes of a stack', () => {
     addImage('app:1', '/data')
     addImage('app:2', '/data', '/logs')
     addImage('plain:1')
-    await setRelease(currentRelease)
   })
   afterEach(async () => {
     await daemon[Symbol.asyncDispose]()
@@ -49,10 +46,6 @@ describe('the default volumes of a stack', () => {
       Id: `sha256:${String(images.images.size).padStart(64, '0')}`,
       Config,
     })
-  }
-  async function setRelease(engineVersion: string): Promise<void> {
-    for (const id of ['n1', 'n2'])
-      await manager.setNode(id, (node) => ({ ...node, description: { ...node.description!, engineVersion } }))
   }
   async function run(line: string, services = {}): Promise<string> {
     const stdin = JSON.stringify({ services, volumes: { data: {}, 'app-data': {} } })
@@ -71,7 +64,6 @@ describe('the default volumes of a stack', () => {
     })
   const findService = (name = 'app') => manager.store.view().byName('service', `shop_${name}`)!
   const listTasks = (name = 'app'): Task[] => manager.running(findService(name).id).sort((a, b) => a.slot - b.slot)
-  const readReleaseMin = (): string => managerReleaseMin(manager.store.view()).release
   const listIds = (): string[] => listTasks().map(({ id }) => id)
   const listVolumes = (name = 'app'): string[] =>
     listTasks(name).flatMap((task) => localVolumesOf(task).map((volume) => volume.name))
@@ -135,7 +127,7 @@ describe('the default volumes of a stack', () => {
     )
   })
 
-  it('keep the name that an earlier release has given', async () => {
+  it('keep a name that consists of the service and the path', async () => {
     await turnOn()
     await deploy({ app: { image: 'app:1', volumes: ['app-data:/data'] } })
     const before = listIds()
@@ -145,15 +137,27 @@ describe('the default volumes of a stack', () => {
     await turnOn()
     await deploy({ app: { image: 'app:1' } })
     assert.deepEqual(listVolumes(), ['shop_app-data'])
+    await deploy({ app: { image: 'app:1' }, web: { image: 'plain:1', volumes_from: ['app'] } })
+    assert.deepEqual(listVolumes('web'), ['shop_app-data'])
   })
 
-  it("are shared through volumes_from, but not at the price of an unchanged service's task", async () => {
+  it('are shared by further replicas under such a name only if the file says so, or their data is there', async () => {
+    const two = { image: 'app:1', deploy: { replicas: 2 } }
+    await turnOn()
+    await deploy({ app: { image: 'app:1', volumes: ['app-data:/data'] } })
+    await assert.rejects(deploy({ app: two }), /the replicas of shop_app would share the volume shop_app-data/)
+    for (const app of [{ ...two, volumes: ['app-data:/data'] }, two]) {
+      await deploy({ app })
+      assert.deepEqual(listVolumes(), ['shop_app-data', 'shop_app-data'])
+    }
+  })
+
+  it('are shared through volumes_from, also with a service that has run without them', async () => {
     const services = { app: { image: 'app:1' }, web: { image: 'plain:1', volumes_from: ['app:ro'] } }
     await deploy(services)
-    const before = listTasks('web').map(({ id }) => id)
     await turnOn()
-    for (let round = 0; round < 2; round++) await deploy(services)
-    assert.deepEqual([listTasks('web').map(({ id }) => id), listVolumes('web')], [before, []])
+    await deploy(services)
+    assert.deepEqual([listVolumes(), listVolumes('web')], [['shop_app.data.1'], ['shop_app.data.1']])
 
     const owner = { image: 'app:1', volumes: ['/public'] }
     const user = { image: 'app:1', volumes_from: ['owner:ro'], deploy: { replicas: 2 } }
@@ -171,19 +175,6 @@ describe('the default volumes of a stack', () => {
     await turnOn()
     await deploy({ app: { image: 'odd:1' } })
     assert.deepEqual(listVolumes(), ['shop_app.data.1'])
-  })
-
-  it('get names that a manager of 0.5.0 keeps, and rule out its return once it is upgraded', async () => {
-    await manager.setNode('n2', (node) => ({ ...node, spec: { ...node.spec, role: 'manager' } }))
-    await setRelease('0.5.0')
-    await turnOn()
-    const app = { image: 'app:1' }
-    await deploy({ app })
-    await setRelease(currentRelease)
-    await deploy({ app: { ...app, environment: { A: '1' } } })
-    assert.deepEqual([listVolumes(), readReleaseMin()], [['shop_app-data'], '0.5.0'])
-    await deploy({ app, next: app })
-    assert.deepEqual([listVolumes('next'), readReleaseMin()], [['shop_next.data.1'], '0.6.0'])
   })
 
   describe('if the image cannot be read', () => {
@@ -227,30 +218,25 @@ describe('the default volumes of a stack', () => {
   })
 
   describe('for tasks that have started without them', () => {
-    const app = { image: 'app:1', volumes: ['/cache'], deploy: { replicas: 2 } }
+    const app = { image: 'app:1', restart: 'on-failure', volumes: ['/cache'], deploy: { replicas: 2 } }
     const named = ['shop_app.cache.1', 'shop_app.data.1', 'shop_app.cache.2', 'shop_app.data.2']
     beforeEach(async () => {
       manager.agent.container.data = { imageVolumes: ['/data'], directoryMounts: [] }
-      await setRelease('0.5.0')
       await deploy({ app })
       await turnOn()
     })
 
-    it('wait for the upgrade of their nodes, and replace no task', async () => {
+    it('replace no task', async () => {
       const before = listIds()
-      await deploy({ app })
-      assert.deepEqual([listIds(), listVolumes()], [before, []])
-      await setRelease(currentRelease)
-      assert.deepEqual([listIds(), listVolumes()], [before, named])
-      await deploy({ app })
-      assert.deepEqual([listIds(), listVolumes(), readReleaseMin()], [before, named, '0.5.0'])
+      for (let round = 0; round < 2; round++) {
+        await deploy({ app })
+        assert.deepEqual([listIds(), listVolumes()], [before, named])
+      }
     })
 
     it('are named in plans until those tasks are replaced', async () => {
       const plan = (): Promise<string> => run('stack deploy --plan --resolve-image never -c - shop', { app })
       await deploy({ app })
-      assert.equal(await plan(), 'Nothing to do.\n')
-      await setRelease(currentRelease)
       assert.match(
         await plan(),
         /^Nothing to do.\nnote: .* now keep the data in \/cache of shop_app, \/data of shop_app\./,
@@ -260,11 +246,13 @@ describe('the default volumes of a stack', () => {
     })
 
     it('lead the next task to the node of one that has crashed', async () => {
-      await deploy({ app })
       const before = listTasks()
       await manager.stop()
+      await manager.store.update((tx) => {
+        const service = findService()
+        tx.update('service', { ...service, spec: { ...service.spec, defaults: { silent: [] } } })
+      })
       for (const { id } of before) await manager.agent.end(id, TaskState.failed)
-      await setRelease(currentRelease)
       manager.start()
       await manager.pass(20_000, 2_000)
       assert.deepEqual(

@@ -34,30 +34,6 @@ describe('a config whose content changed', () => {
     ])
   })
 
-  it('keeps its path in services that an earlier release deployed', async () => {
-    const before = { Configs: [{ ConfigID: 'c1', File: { Name: '/site', UID: '0', GID: '0', Mode: 0o444 } }] }
-    await using daemon = await FakeDaemon.start({
-      ...swarm,
-      'POST /configs/c1/update': {},
-      'GET /services': [
-        {
-          ID: 's1',
-          Spec: {
-            Name: 'shop_web',
-            Labels: { 'com.docker.stack.namespace': 'shop' },
-            TaskTemplate: { ContainerSpec: before },
-          },
-        },
-      ],
-      'POST /services/s1/update': {},
-    })
-    assert.equal((await runLine(deploy, { host: daemon.host, stdin: file })).code, 0)
-    const sent = daemon.calls.find(({ path }) => path === '/services/s1/update')?.body as {
-      TaskTemplate: { ContainerSpec: { Configs: { File: object }[] } }
-    }
-    assert.deepEqual(sent.TaskTemplate.ContainerSpec.Configs[0]?.File, before.Configs[0]?.File)
-  })
-
   it('is named with the remedy if the daemon cannot change it', async () => {
     await using daemon = await FakeDaemon.start({
       ...swarm,

@@ -34,7 +34,6 @@ describe("the paths of a stack's project", () => {
   let data: StackDataJson
   let present: SwarmService[]
   let tasks: object[]
-  let release: string
   let environment: NodeJS.ProcessEnv
   let onFill: (archive: Readable) => Promise<unknown>
   beforeEach(() => {
@@ -42,7 +41,6 @@ describe("the paths of a stack's project", () => {
     mkdirSync((folder = join(top, 'repository', 'shop')), { recursive: true })
     data = { Volumes: [], Directories: [], PastMounts: [], Unasked: [] }
     present = []
-    release = '0.6.0'
     tasks = [{ Status: { State: 'running' } }]
     environment = { PATH: process.env['PATH'], GIT_CONFIG_GLOBAL: '/dev/null' }
     onFill = buffer
@@ -105,7 +103,7 @@ describe("the paths of a stack's project", () => {
       stacks,
       tasks: { list: async () => tasks },
       nodes: { list: async () => [] },
-      system: { info: async () => ({ Name: server, ServerVersion: release }) },
+      system: { info: async () => ({ Name: server }) },
     }
     const [clock, { signal }] = [new JumpingClock(), new AbortController()]
     const context = { api, host, stdin, stdout, stderr: stdout, environment, clock, signal } as unknown as Context
@@ -384,8 +382,6 @@ describe("the paths of a stack's project", () => {
       ;(await place(written, { more })).deploy()
       track('dags/a', 'db/a', 'said/a')
       assert.deepEqual(await mounts(written, { more }), ['ship into shop_dags', 'shop_db', 'shop_said'])
-      release = '0.5.0'
-      assert.deepEqual(await mounts(written, { more }), ['shop_dags', 'shop_db', 'shop_said'])
     })
 
     it('ask once about files that git does not have, if they have changed since their volume was made', async () => {
@@ -411,18 +407,18 @@ describe("the paths of a stack's project", () => {
       }
     })
 
-    it('stay read-only if they were first deployed so, and follow a change of ":ro"', async () => {
+    it('become writable although they were deployed read-only, and follow a change of ":ro"', async () => {
       track('a/a', 'b/a')
-      release = '0.5.0'
-      ;(await place(['./a:/a', './b:/b:ro'])).deploy()
-      release = '0.6.0'
-      assert.deepEqual(await mounts(['./a:/a', './b:/b:ro']), ['ship', 'ship'])
+      const first = await place(['./a:/a', './b:/b:ro'], {
+        more: { services: { web: { image: 'web', volumes: ['./a:/a', './b:/b:ro'], deploy: { mode: 'global' } } } },
+      })
+      assert.deepEqual(first.mounts, ['ship', 'ship'])
+      first.deploy()
+      assert.deepEqual(await mounts(['./a:/a', './b:/b:ro']), ['ship into shop_a', 'ship'])
       const written = await place(['./a:/a', './b:/b'])
-      assert.deepEqual(written.mounts, ['ship', 'ship into shop_b'])
+      assert.deepEqual(written.mounts, ['ship into shop_a', 'ship into shop_b'])
       written.deploy()
-      assert.deepEqual(await mounts(['./a:/a', './b:/b:ro']), ['ship', 'ship'])
-      ;(await place(['./a:/a'], { more: { 'x-paths': { a: 'volume' } } })).deploy()
-      assert.deepEqual(await mounts(['./a:/a']), ['ship into shop_a'])
+      assert.deepEqual(await mounts(['./a:/a', './b:/b:ro']), ['ship into shop_a', 'ship'])
     })
 
     it('are read-only for services that ask for several nodes, and shared with a writer of the directory above', async () => {

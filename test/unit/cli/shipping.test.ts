@@ -7,7 +7,6 @@ import {
   mkdtempSync,
   readFileSync,
   rmSync,
-  statSync,
   symlinkSync,
   truncateSync,
   utimesSync,
@@ -21,11 +20,9 @@ import type { Context } from '#cli/context.js'
 import type { ProjectPath } from '#cli/stack/paths/project-path.js'
 import { removeAddedCr } from '#cli/stack/shipping/line-endings.js'
 import { shipPaths, type Shipment } from '#cli/stack/shipping/ship-paths.js'
-import { digestArchive } from '#cli/stack/shipping/shipped-archive.js'
 import { attempt, findShippedTree } from '#cli/stack/shipping/shipped-tree.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { isImageReference } from '#model/images/image-reference.js'
-import { shippedConfigOf } from '#model/images/shipped-image.js'
 import { digestOf } from '#sys/digest.js'
 import { asRoot } from '#test/support/skip.js'
 
@@ -156,42 +153,27 @@ describe("shipping a project's paths", () => {
       }
     })
 
-    it('keeps the files as an earlier release has shipped them, until they change', async () => {
-      clone('027')
-      const tree = await findShippedTree(pathOf('./conf'), {
-        project: folder,
-        dataPaths: [],
-        listIgnored: async () => [],
-      })
-      const { uid, gid } = statSync(folder)
-      const deployedId = digestOf(shippedConfigOf('shop', digestArchive(tree, { uids: [uid], gids: [gid] })))
-      const modeOfRun = async (): Promise<string | undefined> => {
-        const context = { api: { stacks }, environment } as unknown as Context
-        const shipment = await shipPaths(context, 'shop', { folder, services: {} }, [
-          { ...pathOf('./conf'), deployedId },
-        ])
-        return (await list(shipment as Shipment)).find((line) => line.endsWith('run'))
-      }
-      assert.equal(await modeOfRun(), '-rwxr-x--- 1000/1000 ./run')
-      write({ 'conf/dos': 'new' })
-      assert.equal(await modeOfRun(), '-rwxr-xr-x 0/0 ./run')
-    })
-
-    it('has the same secrets, unless the stack has one with CRLF', async () => {
+    it('has the same secrets and configs, but refuses to change a secret that the stack has with CRLF', async () => {
       clone('022', '-c', 'core.autocrlf=true')
-      for (const [Changes, text] of [
-        [[{}], 'a\n'],
-        [[], 'a\r\n'],
-      ] as const) {
+      const read = async (kind: 'secrets' | 'configs', Changes: object[]): Promise<string> => {
         const own = [{ Name: 'shop_pw', Data: readFileSync(at('password'), 'base64') }]
         const context = { api: { plans: { make: async () => ({ Changes }) } }, environment } as unknown as Context
+        const none = { own: [], kept: [], nameOf: new Map() }
         const objects = {
-          secrets: { own, kept: [], nameOf: new Map([['pw', 'shop_pw']]) },
-          configs: { own: [], kept: [], nameOf: new Map() },
+          secrets: none,
+          configs: none,
+          [kind]: { own, kept: [], nameOf: new Map([['pw', 'shop_pw']]) },
         }
-        await removeAddedCr(context, 'shop', { secrets: { pw: { file: at('password') } } }, objects)
-        assert.equal(atob(own[0]?.Data ?? ''), text)
+        await removeAddedCr(context, 'shop', { [kind]: { pw: { file: at('password') } } }, objects)
+        return atob(own[0]?.Data ?? '')
       }
+      assert.deepEqual([await read('secrets', [{}]), await read('configs', [])], ['a\n', 'a\n'])
+      await assert.rejects(
+        read('secrets', []),
+        /the secret shop_pw has CRLF line endings.* "eol=crlf" in .gitattributes/,
+      )
+      write({ '.gitattributes': 'password eol=crlf\n' })
+      assert.equal(await read('secrets', []), 'a\r\n')
     })
   })
 

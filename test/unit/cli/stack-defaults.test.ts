@@ -7,9 +7,7 @@ import type { ServiceSpec as ServiceSpecJson } from '#model/engine-api/swarm.js'
 import type { Service } from '#model/service.js'
 import { leavesFailureToStack } from '#model/services/service-defaults.js'
 import { TaskState } from '#model/task-state.js'
-import { followAdvice } from '#test/support/advice.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
-import { testNode } from '#test/support/cluster/manager-loops.js'
 import { runLine } from './support/run-line.js'
 
 describe('the defaults of a stack', () => {
@@ -222,8 +220,8 @@ describe('the defaults of a stack', () => {
   })
 
   it('restart nothing when a stack gets them, and outlast a rollback to a revision from before', async () => {
-    const file = (version: number): string => `migrate: {image: once}, db: {image: redis},
-      web: {image: app, ports: ["80:8000"], environment: [V=${version}], deploy: {update_config: {parallelism: 2}},
+    const file = (version: number): string => `migrate: {image: once}, db: {image: redis, restart: on-failure},
+      web: {image: app, restart: on-failure, ports: ["80:8000"], environment: [V=${version}], deploy: {update_config: {parallelism: 2}},
         depends_on: {migrate: {condition: service_completed_successfully}, db: {condition: service_started, restart: true}}}`
     await deploy(file(1))
     await deploy(file(2))
@@ -325,42 +323,6 @@ secrets: {key: {environment: KEY}}\nconfigs: {site: {content: text}}`
     assert.equal(settingsOf('web'), startsFirst)
     await run('stack rm shop')
     assert.equal(view().get('stackGrants', 'shop'), undefined)
-  })
-
-  describe('beside a manager of 0.4.0', () => {
-    const addOldManager = (): Promise<unknown> => {
-      const { spec, description, ...rest } = testNode('old')
-      return daemon.manager.store.update((tx) =>
-        tx.create('node', {
-          ...rest,
-          spec: { ...spec, role: 'manager' },
-          description: { ...description!, engineVersion: '0.4.0' },
-          managerStatus: { raftId: 9, address: 'old:2377', leader: false, reachability: 'reachable' },
-        }),
-      )
-    }
-    const refusal = /"skep deploy" needs skep 0\.5\.0 on all managers: first upgrade old \(0\.4\.0\)/
-
-    it('are refused by the command until it is gone', async () => {
-      await addOldManager()
-      const { code, stderr } = await tryRun('deploy -f - shop', `services: {${web}}`)
-      assert.equal(code, 1)
-      assert.match(stderr, refusal)
-      assert.match(stderr, /"skep stack deploy" works as before/)
-      assert.deepEqual([names('network'), hasDefaults(view(), 'shop')], [[], false])
-      await daemon.manager.store.update((tx) => tx.remove('node', 'old'))
-      const terminal = (words: string[]) => tryRun(words, 'services: {worker: {image: app}}')
-      await followAdvice(terminal, stderr, 'stack-defaults.ts: deploy', { add: ['-f', '-', 'shop'] })
-      assert.equal(settingsOf('worker'), works)
-    })
-
-    it('are not sent to an old daemon', async () => {
-      const version = { ...(await daemon.backends.system.version()), Version: '0.4.0' }
-      daemon.backends.system.version = () => Promise.resolve(version)
-      const { stderr } = await tryRun('deploy -f - shop', `services: {${web}}`)
-      assert.match(stderr, /needs skep 0\.5\.0 on all managers/)
-      assert.deepEqual(names('service'), [])
-    })
   })
 
   it('are given to a stack that begins to follow, until it ends that', async () => {

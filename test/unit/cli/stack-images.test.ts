@@ -92,7 +92,7 @@ describe('the images of a stack', () => {
     })
   })
 
-  it('give a mount its build, but leave the mount of an earlier release alone until the content changes', () => {
+  it('give a mount its build, whatever the service has had', () => {
     const wantedId = (tags: string[], before: object | undefined): string | undefined => {
       const specWith = (more = {}): ServiceSpec => ({
         TaskTemplate: { ContainerSpec: { Mounts: [{ Type: 'image', Source: 'assets', Target: '/a', ...more }] } },
@@ -106,7 +106,7 @@ describe('the images of a stack', () => {
     const named = ['assets:latest']
     assert.deepEqual(
       [wantedId(named, undefined), wantedId(named, pinned), wantedId([], {}), wantedId(named, {})],
-      [digest('1'), digest('1'), digest('1'), undefined],
+      [digest('1'), digest('1'), digest('1'), digest('1')],
     )
   })
 

@@ -1,13 +1,12 @@
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { quoteForeignBraces } from '#model/services/template-quoting.js'
 
-/** Makes text of each `{{` that uses no field of a task. A value that the service has already stays a template. */
+/** Makes text of each `{{` that uses no field of a task. Returns sentences about the values that `present` lacks. */
 export function quoteBraces(spec: ServiceSpec, present: ServiceSpec | undefined): string[] {
   const known = new Set<string>()
   if (present) mapTemplates(structuredClone(present), (value) => (known.add(value), value))
   const notes = new Set<string>()
   mapTemplates(spec, (value, where) => {
-    if (known.has(value)) return value
     const { template, hasUnknownField } = quoteForeignBraces(value)
     if (hasUnknownField && !known.has(template))
       notes.add(`${spec.Name} gets the braces in ${where} as text, because they name no field that a task has`)

@@ -12,22 +12,16 @@ export type Join = Partial<Record<NamespaceKind, string>>
 
 /**
  * The namespaces that the file's services join, by the keys of those services. Throws `invalid` for a service that would
- * wait for ever, because it must not run outside the namespace. One that does so already only gets a note.
+ * wait for ever, because it must not run outside the namespace.
  */
-export function findJoins(
-  file: Pick<StackFile, 'services' | 'disabled'>,
-  runsOutside: (key: string) => boolean,
-): { joins: Map<string, Join>; notes: string[] } {
+export function findJoins(file: Pick<StackFile, 'services' | 'disabled'>): Map<string, Join> {
   const joins = new Map<string, Join>()
-  const notes: string[] = []
   for (const key of Object.keys(file.services))
     for (const kind of namespaceKinds) {
-      const { owner, fault } = findOwner(file, key, kind)
-      if (fault !== undefined && !runsOutside(key)) throw invalid(fault)
-      if (fault !== undefined) notes.push(`${key} goes on without "${namespaceKeys[kind]}", because of ${fault}.`)
+      const owner = findOwner(file, key, kind)
       if (owner !== undefined) joins.set(key, { ...joins.get(key), [kind]: owner })
     }
-  return { joins, notes }
+  return joins
 }
 
 /** Follows a chain of services to the one that has the namespace. */
@@ -35,16 +29,15 @@ function findOwner(
   { services, disabled }: Pick<StackFile, 'services' | 'disabled'>,
   key: string,
   kind: NamespaceKind,
-): { owner?: string | undefined; fault?: string } {
+): string | undefined {
   const chain = [key]
   for (let service = own(services, key); ; service = own(services, chain.at(-1) ?? '')) {
     const next = namedService(service?.[namespaceKeys[kind]] ?? '', { ...disabled, ...services })
-    if (next === undefined) return { owner: chain.slice(1).at(-1) }
+    if (next === undefined) return chain.slice(1).at(-1)
     const place = `services.${chain.at(-1)}.${namespaceKeys[kind]}`
-    if (chain.includes(next))
-      return { fault: `${place}: ${[...chain, next].join(' joins ')}, so none of them can start` }
-    if (own(disabled, next)) return { fault: `${place}: the profile of ${next} is not active: add it with --profile` }
-    if (!own(services, next)) return { fault: `${place}: the file has no service ${next}` }
+    if (chain.includes(next)) throw invalid(`${place}: ${[...chain, next].join(' joins ')}, so none of them can start`)
+    if (own(disabled, next)) throw invalid(`${place}: the profile of ${next} is not active: add it with --profile`)
+    if (!own(services, next)) throw invalid(`${place}: the file has no service ${next}`)
     chain.push(next)
   }
 }

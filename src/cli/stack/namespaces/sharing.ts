@@ -1,13 +1,10 @@
 /* In a stack of `skep deploy`, `network_mode`, `pid` and `ipc` with `service:` work as under Compose. */
 import type { Service } from '#compose/specification.js'
-import type { EngineApi } from '#client/engine.js'
 import { namespaceKinds } from '#model/containers/shared-namespaces.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { composeRuleSince } from '#model/stacks/stack-defaults.js'
 import type { StackFile } from '../load.js'
 import { scopedName } from '../names.js'
-import { hasNodesBefore } from '../older-nodes.js'
 import { ownerKeys, withoutJoins } from './joined-file.js'
 import { findJoins, namespaceKeys, type Join } from './joins.js'
 
@@ -25,20 +22,9 @@ export interface Sharing {
 export const noSharing: Sharing = { adapt: (file) => file, applyTo: () => undefined, notes: [] }
 
 /** `deployed` has the stack's services by their keys. Throws `invalid` for a namespace that cannot be joined. */
-export async function planSharing(
-  api: EngineApi,
-  stack: string,
-  file: StackFile,
-  deployed: ReadonlyMap<string, SwarmService>,
-): Promise<Sharing> {
-  const { joins, notes } = findJoins(file, (key) => deployed.has(key) && !sharedBy(deployed.get(key)))
-  if (joins.size === 0) return { ...noSharing, notes }
-  // An older node that comes later must not take a service out of its VPN.
-  const isInUse = [...deployed.values()].some(sharedBy)
-  if (!isInUse && (await hasNodesBefore(api, composeRuleSince))) {
-    const note = `Services share namespaces once all nodes run skep ${composeRuleSince}: upgrade them, and deploy again.`
-    return { ...noSharing, notes: [...notes, note] }
-  }
+export function planSharing(stack: string, file: StackFile, deployed: ReadonlyMap<string, SwarmService>): Sharing {
+  const joins = findJoins(file)
+  if (joins.size === 0) return noSharing
   return {
     adapt: (one) => withoutJoins(one, joins),
     applyTo(specs) {
@@ -47,10 +33,7 @@ export async function planSharing(
         if (container) container.Skep = { ...container.Skep, SharedNamespaces: fieldOf(join, file.services[key] ?? {}) }
       }
     },
-    notes: [
-      ...notes,
-      ...[...joins].flatMap(([key, join]) => describeJoin(key, join, file.services[key] ?? {}, deployed.get(key))),
-    ],
+    notes: [...joins].flatMap(([key, join]) => describeJoin(key, join, file.services[key] ?? {}, deployed.get(key))),
   }
 }
 

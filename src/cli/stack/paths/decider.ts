@@ -1,13 +1,11 @@
 import { posix, relative } from 'node:path'
 import { invalid } from '#base/errors.js'
 import type { PathKind } from '#compose/path-kinds.js'
-import { shippedVolumeFeature } from '#model/images/shipped-volume.js'
 import { nothingChanged } from '#model/stacks/change-plan.js'
 import type { StackDataJson } from '#model/stacks/project-paths.js'
 import { withSlashes } from '#sys/portable-files.js'
 import type { Context } from '../../context.js'
 import type { StackFile } from '../load.js'
-import { hasNodesBefore } from '../older-nodes.js'
 import { askForKind, refuseDoubts, type OpenPath } from './ask.js'
 import { realPathOf } from './bound-paths.js'
 import { hasChangedSince, measureSkewMs } from './changed-here.js'
@@ -44,7 +42,6 @@ export class Decider {
   private readonly volumes: PathVolumes
   private serverHome: Promise<string> | undefined
   private skewMs: Promise<number> | undefined
-  private hasOlderNodes: Promise<boolean> | undefined
 
   constructor(
     private readonly context: Context,
@@ -142,7 +139,7 @@ export class Decider {
     { name }: PathVolume,
   ): Promise<Decision | Doubt | undefined> {
     if (path.place !== 'project' || path.contents !== 'files' || holdsDatabase(path)) return undefined
-    if (state === 'tracked') return (await this.lacksRelease()) ? undefined : { kind: 'ship', reason: 'in git' }
+    if (state === 'tracked') return { kind: 'ship', reason: 'in git' }
     // The directory above has had the question, and an unused copy is made again.
     const times = this.facts.data.Volumes.flatMap(({ Name, CreatedAt, IsUnusedCopy }) =>
       Name === name && CreatedAt && !IsUnusedCopy ? Date.parse(CreatedAt) : [],
@@ -151,12 +148,6 @@ export class Decider {
     this.skewMs ??= measureSkewMs(this.context)
     if (!hasChangedSince(path.real, Math.min(...times) + (await this.skewMs))) return undefined
     return { doubt: `it has changed here since it became the volume ${name}`, kinds: ['volume', 'ship'] }
-  }
-
-  /** Whether a node could not lay shipped files into a volume. An older node that comes later takes no volume away. */
-  private async lacksRelease(): Promise<boolean> {
-    if (this.facts.deployed.hasShippedVolume) return false
-    return (this.hasOlderNodes ??= hasNodesBefore(this.context.api, shippedVolumeFeature.since))
   }
 
   /** Data takes along what is in its directory. A directory that is shipped may have data in it. */
@@ -176,7 +167,7 @@ export class Decider {
   private async complete(path: ProjectPath, before: DeployedPath | undefined): Promise<ProjectPath | Mistake> {
     const had = volumeIn(before)
     const former = had ? `the volume ${had.name}` : before?.kind === 'host' ? before.source : undefined
-    const shipped = path.kind === 'ship' ? await this.judgeWrites(path, before) : undefined
+    const shipped = path.kind === 'ship' ? this.judgeWrites(path, before) : undefined
     const hasVolume = path.kind === 'volume' || shipped?.hasVolume === true
     const isSamePlace = had ? hasVolume : path.kind === 'host'
     const changed = { ...path, ...shipped?.facts, ...(!isSamePlace && former !== undefined && { former }) }
@@ -189,10 +180,10 @@ export class Decider {
   }
 
   /** A shipped directory is a volume if a service may write to it. */
-  private async judgeWrites(
+  private judgeWrites(
     path: ProjectPath,
     before: DeployedPath | undefined,
-  ): Promise<{ hasVolume: boolean; facts: Pick<ProjectPath, 'writers' | 'whyReadOnly' | 'deployedId'> }> {
+  ): { hasVolume: boolean; facts: Pick<ProjectPath, 'writers' | 'whyReadOnly' | 'deployedId'> } {
     const deployed = { deployedId: before?.kind === 'ship' ? before.id : undefined }
     if (path.found !== 'directory') return { hasVolume: false, facts: deployed }
     const above = this.findAbove(path)
@@ -201,11 +192,7 @@ export class Decider {
     // Only a new `:ro` gives a volume up. One that has never had a writer may have got its data in another way.
     if (writers.length === 0)
       return { hasVolume: had?.hasWriter === false && this.findSetting(path) !== 'ship', facts: deployed }
-    let whyReadOnly = had ? undefined : explainSpread(this.file, writers)
-    // A volume would tie its services to one node, and make them stop first.
-    if (before?.kind === 'ship' && before.wasWritable) whyReadOnly ??= 'it was first deployed so'
-    if (whyReadOnly === undefined && (await this.lacksRelease()))
-      whyReadOnly = `a node runs a release before ${shippedVolumeFeature.since}`
+    const whyReadOnly = had ? undefined : explainSpread(this.file, writers)
     return { hasVolume: !whyReadOnly, facts: { ...deployed, writers, ...(whyReadOnly && { whyReadOnly }) } }
   }
 

@@ -15,8 +15,7 @@ import type { ReplacedProject } from '../takeover/project.js'
 import type { BoundPath, PathVolume } from './project-path.js'
 
 export type DeployedPath =
-  /** It `wasWritable` if it is read-only although the file has no `:ro`. */
-  | { kind: 'ship'; id: string | undefined; wasWritable: boolean; volume?: PathVolume; hasWriter?: boolean }
+  | { kind: 'ship'; id: string | undefined; volume?: PathVolume; hasWriter?: boolean }
   | { kind: 'volume'; volume: PathVolume; hasWriter: boolean; isAnswered: boolean }
   /** A bind is `undecided` if a project, or a deployment without the defaults, has made it. */
   | { kind: 'host'; source: string; isUndecided: boolean; serviceId?: string | undefined }
@@ -81,21 +80,15 @@ export class DeployedPaths {
     const found = own[0] ?? this.findUndecided(path, mounts)
     if (!found) return undefined
     const { Type: type, Source: source = '', VolumeOptions: options } = found.mount
-    const wasWritable = own.some(({ mount }) => mount.ImageOptions?.Skep?.WasWritable)
-    if (type === 'image') return { kind: 'ship', id: shippedIdOf(found.mount), wasWritable }
+    if (type === 'image') return { kind: 'ship', id: shippedIdOf(found.mount) }
     if (type === 'bind') return { kind: 'host', source, isUndecided: !found.written, serviceId: found.serviceId }
     const replaces = options?.Labels?.[replacedPathLabel]
     if (type !== 'volume' || replaces === undefined) return undefined
     const volume = { name: source, subpath: options?.Subpath ?? '', replaces }
     const hasWriter = [found, ...own].some(({ mount }) => !mount.ReadOnly)
     return found.files
-      ? { kind: 'ship', id: shippedIdOf(found.files), wasWritable: false, volume, hasWriter }
+      ? { kind: 'ship', id: shippedIdOf(found.files), volume, hasWriter }
       : { kind: 'volume', volume, hasWriter, isAnswered: own.some(({ isAnswered }) => isAnswered) }
-  }
-
-  /** Whether the stack has files shipped into a volume. */
-  get hasShippedVolume(): boolean {
-    return this.mounts.some(({ files }) => files)
   }
 
   /** The directory that a removed service of the stack has left on a node. */

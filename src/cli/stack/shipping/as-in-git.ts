@@ -6,7 +6,7 @@ import { listGitFiles } from './line-endings.js'
 import { hasUsualOwner, type UsualOwners } from './shipped-archive.js'
 import { attempt, localPathOf, shownPathOf, textOf, type ShippedFile, type ShippedTree } from './shipped-tree.js'
 
-export interface Clone {
+interface Clone {
   owners: UsualOwners
   /** See `findUsualMode`. */
   usualMode: number
@@ -17,7 +17,7 @@ export interface Clone {
 const textBytesMax = 64 * 1024 ** 2
 const keyHeadBytes = 16 * 1024
 
-/** The tree without what differs from clone to clone: the umask and the line endings. It is the same tree if nothing does. */
+/** The tree without what differs from clone to clone: the umask and the line endings. */
 export async function asInGit(tree: ShippedTree, clone: Clone, isWritable: boolean): Promise<ShippedTree> {
   const isSingle = tree.files[0]?.stat.isFile() === true
   const [directory, only] = isSingle ? [dirname(tree.root), basename(tree.root)] : [tree.root, '.']
@@ -36,7 +36,7 @@ export async function asInGit(tree: ShippedTree, clone: Clone, isWritable: boole
     const dropsCr = known?.hasAddedCr === true && stat.isFile() && stat.size <= textBytesMax
     return mode === (own & 0o755) && !dropsCr ? file : { ...file, mode, dropsCr }
   })
-  return files.every((file, at) => file === tree.files[at]) ? tree : { ...tree, files }
+  return { ...tree, files }
 }
 
 /** RFC 7468, and OpenSSH's format. */

@@ -1,5 +1,7 @@
 /* With `core.autocrlf`, as on Windows, git checks text out with CRLF. The servers get it as the repository has it. */
 import { basename, dirname } from 'node:path'
+import { invalid } from '#base/errors.js'
+import { nothingChanged } from '#model/stacks/change-plan.js'
 import type { Context } from '../../context.js'
 import type { StackFile } from '../load.js'
 import type { StackData } from '../networks-and-data.js'
@@ -38,7 +40,10 @@ export function withoutCr(text: Buffer): Buffer {
   return Buffer.from(text.toString('latin1').replaceAll('\r\n', '\n'), 'latin1')
 }
 
-/** Does the same for the secrets and configs that are files. One that the stack has with CRLF stays: it may be a password. */
+/**
+ * Does the same for the secrets and configs that are files. Throws `invalid` for a secret that the stack has with CRLF: it
+ * may be a password or a key, without which the data cannot be opened.
+ */
 export async function removeAddedCr(
   { api, environment }: Pick<Context, 'api' | 'environment'>,
   stack: string,
@@ -50,8 +55,11 @@ export async function removeAddedCr(
       const spec = objects[kind].own.find(({ Name }) => Name === objects[kind].nameOf.get(key))
       const content = Buffer.from(spec?.Data ?? '', 'base64')
       if (!spec || path === undefined || !content.includes('\r\n') || !(await hasAddedCr(path, environment))) continue
-      const plan = await api.plans.make({ Stack: stack, [kind === 'secrets' ? 'Secrets' : 'Configs']: [spec] })
-      if (plan.Changes.length > 0) spec.Data = withoutCr(content).toString('base64')
+      if (kind === 'secrets' && (await api.plans.make({ Stack: stack, Secrets: [spec] })).Changes.length === 0)
+        throw invalid(
+          `the secret ${spec.Name} has CRLF line endings, but git has ${path} with LF, which would change its value. To keep the value, give that file "eol=crlf" in .gitattributes. To change it, save the file with LF. ${nothingChanged}`,
+        )
+      spec.Data = withoutCr(content).toString('base64')
     }
 }
 

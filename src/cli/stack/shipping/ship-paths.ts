@@ -11,7 +11,7 @@ import { digestOf } from '#sys/digest.js'
 import type { Context } from '../../context.js'
 import type { StackFile } from '../load.js'
 import type { ProjectPath } from '../paths/project-path.js'
-import { asInGit, type Clone } from './as-in-git.js'
+import { asInGit } from './as-in-git.js'
 import { findUsualMode } from './clone-umask.js'
 import { findConflicts, type Conflicts } from './conflicts.js'
 import { listIgnored } from './ignored-files.js'
@@ -62,8 +62,9 @@ export async function shipPaths(
   const errors: string[] = []
   for (const one of wanted)
     try {
-      const tree = await findShippedTree(one, rules)
-      shipped.push(await chooseForm(stack, one, tree, clone))
+      const tree = await asInGit(await findShippedTree(one, rules), clone, one.volume !== undefined)
+      const digest = digestArchive(tree, owners)
+      shipped.push({ path: one, tree, digest, id: digestOf(shippedConfigOf(stack, digest)) })
       const uses = one.mounts.map(({ service, target }) => ({
         target,
         others: services[service]?.volumes?.flatMap((other) => other.target ?? []) ?? [],
@@ -91,18 +92,6 @@ export async function shipPaths(
         await api.stacks.addFiles(stack, digest, Readable.from(archiveChunks(tree, owners), { objectMode: false }))
     },
   }
-}
-
-/** An earlier release has shipped the files as the clone has them. They stay so until they change, and nothing restarts. */
-async function chooseForm(stack: string, path: ProjectPath, found: ShippedTree, clone: Clone): Promise<ShippedPath> {
-  const identify = (tree: ShippedTree): ShippedPath => {
-    const digest = digestArchive(tree, clone.owners)
-    return { path, tree, digest, id: digestOf(shippedConfigOf(stack, digest)) }
-  }
-  const wanted = identify(await asInGit(found, clone, path.volume !== undefined))
-  if (wanted.tree === found || path.volume || [undefined, wanted.id].includes(path.deployedId)) return wanted
-  const plain = identify(found)
-  return plain.id === path.deployedId ? plain : wanted
 }
 
 function findUsualOwners(folder: string): UsualOwners {

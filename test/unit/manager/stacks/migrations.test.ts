@@ -307,14 +307,15 @@ describe('a service that others await', () => {
     assert.deepEqual(shop.running('web'), ['app:1'])
   })
 
-  it('keeps the restart condition that 0.4.0 has given it until it has to run again anyway', async () => {
+  it('gets the restart condition of its file, although that runs it again', async () => {
     await using shop = await startShop()
     const migrations = watchMigrations(shop)
     await shop.deploy(fileOf('app:1', 'on-failure'))
     await shop.deploy(fileOf('app:1', 'none'))
-    assert.deepEqual([migrations.runs(), shop.outcomes()], [['app:1'], ['1 deploy completed']])
-    await shop.deploy(fileOf('app:2', 'none'))
-    assert.equal(shop.service('migrate').spec.task.restart?.condition, 'none')
+    assert.deepEqual(
+      [migrations.runs(), shop.service('migrate').spec.task.restart?.condition],
+      [['app:1', 'app:1'], 'none'],
+    )
   })
 
   for (const condition of ['none', 'on-failure'] as const)

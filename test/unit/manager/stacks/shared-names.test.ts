@@ -11,7 +11,7 @@ import { request, startShop } from './fixture.js'
 
 const admin = { kind: 'socket' } as const
 
-/** The service `web` of a file. An earlier release has sent no label. */
+/** The service `web` of a file. Docker's client sends no label. */
 function copyOf(stack: string, name = 'shop-web', { isLabelled = true } = {}): Partial<ChangeRequest> {
   const networks = [{ target: 'proxy', aliases: [...new Set([name, 'web'])], driverOptions: {}, addresses: [] }]
   const task = taskSpec({ container: containerSpec({ image: 'web:1' }), networks })
@@ -97,13 +97,16 @@ describe('two copies of a file on a shared network', function () {
     assert.deepEqual(['shop', 'staging'].map(shop.aliases), ['web', 'shop-web,web'])
   })
 
-  it('both keep a name that an earlier release has given them, unchanged and with a warning', async () => {
+  it('both keep a name that they have, with their tasks and a warning', async () => {
     await using shop = await start()
     for (const stack of ['shop', 'staging']) await shop.deploy(copyOf(stack, 'shop-web', { isLabelled: false }))
-    const [tasks, { spec }] = [shop.taskIds(), shop.find('staging')]
+    const tasks = shop.taskIds()
     const result = await shop.deploy(copyOf('staging'))
     assert.match(warningsOf(result), /staging_web and service shop_web both have the name shop-web/)
-    assert.deepEqual([result.changes[0]?.action, shop.find('staging').spec, shop.taskIds()], ['unchanged', spec, tasks])
+    assert.deepEqual(
+      [shop.find('staging').spec.labels[containerNameLabel], shop.aliases('staging'), shop.taskIds()],
+      ['shop-web', 'shop-web,web', tasks],
+    )
   })
 
   it("leave a project's container its name, unless the stack takes its place", async () => {
