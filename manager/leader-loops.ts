@@ -42,6 +42,7 @@ import { acmeLoop } from './http/acme/acme-loop.js'
 import type { AcmeNetwork } from './http/acme/acme-network.js'
 import { certificateLoop } from './http/certificate-loop.js'
 import type { LeaderLoop } from './leadership/leader.js'
+import { releaseLoop } from './membership/release-loop.js'
 import { roleManagerLoop, type RaftMembership } from './membership/role-manager.js'
 import { alertLoop } from './monitoring/alerts/alert-loop.js'
 import type { AlertSender } from './monitoring/alerts/notification.js'
@@ -165,6 +166,7 @@ export function leaderLoops({
     primaryLoop({ ...asking, probeHost }),
     whileLeading('log broker', logBroker),
     roleManagerLoop(orchestration, raft),
+    releaseLoop(orchestration),
     allocatorLoop({ ...orchestration, networkPlugins }, released),
     volumeLoop(asking),
     volumeAdoptionLoop(orchestration),

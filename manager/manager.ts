@@ -33,7 +33,6 @@ import { createServices } from './services.js'
 import { BuildLogPruner } from './sources/build-log-pruner.js'
 import { BuildLogs } from './sources/build-logs.js'
 import type { GitHost } from './sources/git-host.js'
-import { recordOldestRelease } from './store/releases.js'
 import { MemoryStore } from './store/memory-store.js'
 import type { Store } from './store/store.js'
 import { StoreLoop } from './store/store-loop.js'
@@ -211,12 +210,7 @@ export class Manager implements AsyncDisposable {
       followTerms({
         node,
         prepare: () =>
-          founded
-            ? createFirstObjects(store, founded, ids)
-            : store.update((tx) => {
-                recordOldestRelease(tx)
-                ensurePredefinedNetworks(tx, ids)
-              }),
+          founded ? createFirstObjects(store, founded, ids) : store.update((tx) => ensurePredefinedNetworks(tx, ids)),
         lead: () => leader.lead(),
         resign: () => leader.resign(),
         ready: () => leadership.setReady(),

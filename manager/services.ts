@@ -26,7 +26,7 @@ import { createMomentControl } from './stack-copies/moments/requests.js'
 import { createChangeControl } from './stack-copies/restore/removed/requests.js'
 import { createControl } from './control/control.js'
 import type { ControlDeps } from './control/deps.js'
-import { withFeatureChecks } from './control/features.js'
+import { withSpecGate } from './control/release-gate.js'
 import { Dispatcher } from './dispatcher/dispatcher.js'
 import type { ProbeNode } from './dispatcher/restarting-nodes.js'
 import { confirmReads } from './leadership/confirmed-reads.js'
@@ -168,7 +168,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
       ]),
       ...servedMethods(healthService, health.handlers),
     ],
-    control: withFeatureChecks(controlClient(leader.client(controlService, controlCalls, self, writes)), store),
+    control: withSpecGate(controlClient(leader.client(controlService, controlCalls, self, writes)), store),
     ca: leader.client(caService, caCalls, self),
     returns,
     dispatcher,

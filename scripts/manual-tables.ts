@@ -94,14 +94,14 @@ function problemTables(): string {
 }
 
 function labelsTable(): string {
-  const rowOf = (one: DeclaredLabel, setBy: string) => [`\`${shownLabel(one)}\``, one.on, setBy, one.help, one.since]
+  const rowOf = (one: DeclaredLabel, setBy: string) => [`\`${shownLabel(one)}\``, one.on, setBy, one.help]
   const byLabel = (a: DeclaredLabel, b: DeclaredLabel): number => (a.label < b.label ? -1 : 1)
   const rows = settings.toSorted(byLabel).map((setting) => {
     const names = [setting.flag && `--${setting.flag.name}`, setting.composeKey].filter((name) => name !== undefined)
     return rowOf(setting, names.map((name) => `\`${name}\``).join(', ') || 'the label only')
   })
   const ownRows = ownLabels.toSorted(byLabel).map((one) => rowOf(one, 'skep itself'))
-  return formatTable(['label', 'on', 'set by', 'meaning', 'since'], [...rows, ...ownRows])
+  return formatTable(['label', 'on', 'set by', 'meaning'], [...rows, ...ownRows])
 }
 
 function metricsTable(previous: string): string {

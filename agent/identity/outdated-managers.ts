@@ -1,7 +1,7 @@
 import { conflict, type StatusError } from '#base/errors.js'
 import { currentRelease, isAtLeast, oldestRelease } from '#model/release.js'
 
-/** Whether a manager that has named this release is too old for this node. Releases before 0.5.0 name none. */
+/** Whether a manager that has named this release, or none, is too old for this node. */
 export function isOutdatedManager(release: string | undefined): boolean {
   return release === undefined || !isAtLeast(release, oldestRelease)
 }

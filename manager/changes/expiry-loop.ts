@@ -162,7 +162,7 @@ class Expiries implements LoopHandler {
     const { stack, nodeId } = job
     const node = this.deps.store.view().get('node', nodeId ?? '')
     const host = node && nodeName(node)
-    const isAway = nodeId !== undefined && !canAnswer(node, questions.removeStackVolumes)
+    const isAway = nodeId !== undefined && !canAnswer(node)
     if (!isAway) this.jobs.start(keyOf(job), job)
     // The containers of a removed service may need their grace period.
     const error = this.jobs.failuresOf(keyOf(job)) > 1 ? this.errors.get(keyOf(job)) : undefined
@@ -187,7 +187,7 @@ class Expiries implements LoopHandler {
     const witnesses = store
       .view()
       .list('node')
-      .filter((node) => canAnswer(node, questions.clock))
+      .filter((node) => canAnswer(node))
       .sort((a, b) => Number(b.spec.role === NodeRole.manager) - Number(a.spec.role === NodeRole.manager))
       .slice(0, witnessesMax)
     using limit = new TimeLimit(clock, 5_000, () => unavailable('the node does not tell its time'), signal)

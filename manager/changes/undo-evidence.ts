@@ -123,7 +123,7 @@ export class DataEvidence {
 
   private async askNode(nodeId: string, writers: EndedWriter[]): Promise<WritesVerdict> {
     const { deps, signal } = this
-    if (!this.asksNodes || !canAnswer(deps.store.view().get('node', nodeId), questions.taskWrites)) return 'unknown'
+    if (!this.asksNodes || !canAnswer(deps.store.view().get('node', nodeId))) return 'unknown'
     const verdict = await ask(deps, nodeId, questions.taskWrites, writers, signal).catch(() => 'unknown' as const)
     signal.throwIfAborted()
     return verdict

@@ -41,8 +41,7 @@ export async function rescueOutput(
   const isRemoved = changes.some(
     ({ kind, name, action }) => kind === 'service' && name === spec.name && action === 'remove',
   )
-  if (!(isRemoved || isHelperJob(spec)) || !canAnswer(view.get('node', task.nodeId), questions.lastOutput))
-    return undefined
+  if (!(isRemoved || isHelperJob(spec)) || !canAnswer(view.get('node', task.nodeId))) return undefined
   const output = await ask(deps, task.nodeId, questions.lastOutput, containerId).catch(() => '')
   const withOutput = (one: Failure): Failure =>
     one.cause ? { ...one, cause: withOutput(one.cause) } : shortened({ ...one, output })

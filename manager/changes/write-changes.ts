@@ -57,6 +57,7 @@ import { pruneUnused, recordOrigins, servicesToPrune } from './prune.js'
 import { refuseRemovedMembers } from './removed-members.js'
 import { planRollback } from './rollback.js'
 import { withPrivatePorts } from '../specs/private-ports.js'
+import { explainNewSpecs } from '../specs/rules/new-spec.js'
 
 /** The result of writing a request. With errors, only a plan may commit the transaction, to its copy of the store. */
 export interface Outcome extends ApplyResult {
@@ -164,6 +165,9 @@ class ChangeWriter {
 
   *write(): Steps<Outcome> {
     const { tx, request } = this
+    // Each service would be refused with the same words.
+    const ofUpgrade = this.origin.isRestore ? undefined : explainNewSpecs(tx, request)
+    if (ofUpgrade !== undefined) return { ...this.outcome, errors: [ofUpgrade] }
     this.attempt('builds', () => checkBuilds(tx, this.origin.actor, request))
     const removed = new Set([...request.removedServices, ...servicesToPrune(tx, request)])
     const leaving: Service[] = []

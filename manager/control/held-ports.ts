@@ -43,7 +43,7 @@ export async function askHolders(
   replacedProject?: string,
 ): Promise<HeldOnNode[]> {
   if (claims.length === 0 || view.count('node') > nodesMax) return []
-  const nodes = view.list('node').filter((node) => canAnswer(node, questions.portHolders))
+  const nodes = view.list('node').filter((node) => canAnswer(node))
   const found = await Promise.all(
     nodes.map(async (node) => {
       const held = await ask(deps, node.id, questions.portHolders, { claims, replacedProject }).catch(() => [])

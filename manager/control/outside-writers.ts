@@ -35,7 +35,7 @@ export async function findOutsideWriters(
   })
   if (wanted.length === 0) return new Map()
   const homes = new VolumeHomes(view)
-  const nodes = view.list('node').filter((node) => canAnswer(node, questions.otherWriters))
+  const nodes = view.list('node').filter((node) => canAnswer(node))
   const searches = nodes
     .map((node) => ({ node, own: wanted.filter(({ service }) => homes.allows(volumeUserOf(service, 1), node.id)) }))
     .filter(({ own }) => own.length > 0)

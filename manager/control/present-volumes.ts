@@ -75,7 +75,7 @@ async function askForVolumes(
 ): Promise<{ found: VolumesByNode; shares: Set<string> }> {
   const namesByNode = new Map<Node, Set<string>>()
   for (const { nodes, names } of searches) {
-    for (const node of nodes.filter((one) => canAnswer(one, quickVolumeKinds))) {
+    for (const node of nodes.filter((one) => canAnswer(one))) {
       const all = namesByNode.get(node) ?? new Set()
       for (const name of names) all.add(name)
       namesByNode.set(node, all)
@@ -101,7 +101,7 @@ function searchFor(view: ReadTx, { id, spec: given }: NewService) {
   if (volumes.length === 0) return undefined
   const homes = new VolumeHomes(view)
   const task = volumeUserOf(service, 1)
-  const nodes = view.list('node').filter((node) => canAnswer(node, quickVolumeKinds) && homes.allows(task, node.id))
+  const nodes = view.list('node').filter((node) => canAnswer(node) && homes.allows(task, node.id))
   return nodes.length > nodesMax ? undefined : { service, nodes, volumes }
 }
 
@@ -110,7 +110,7 @@ export async function findNodesWithVolume(deps: AskDeps & { store: Store }, volu
   const nodes = deps.store
     .view()
     .list('node')
-    .filter((node) => canAnswer(node, quickVolumeKinds))
+    .filter((node) => canAnswer(node))
   if (nodes.length > nodesMax) return []
   const answers = await Promise.all(nodes.map((node) => askVolumeKinds(deps, node, [volume])))
   return nodes.filter((_, at) => ['local', 'mounted'].includes(answers[at]?.[0] ?? '')).map(({ id }) => id)

@@ -185,7 +185,7 @@ export class SilentHosts {
     const isManager = ({ managerStatus }: Node): number => Number(managerStatus !== undefined)
     return nodes
       .filter(({ id }) => id !== suspectId && id !== this.deps.nodeId && !asked.has(id))
-      .filter((node) => canAnswer(node, questions.probeHost))
+      .filter((node) => canAnswer(node))
       .sort((a, b) => isManager(b) - isManager(a) || heardAtMs(b) - heardAtMs(a))
       .slice(0, witnessesMax - asked.size)
   }

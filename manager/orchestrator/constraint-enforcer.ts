@@ -1,6 +1,5 @@
 import { Availability, type Node } from '#model/node.js'
 import { currentRelease, runsAtLeast } from '#model/release.js'
-import { agentFeatureOf } from '#model/settings/settings.js'
 import type { Resources } from '#model/services/resources.js'
 import { isUpdateOver, type Placement, type Service, type TaskSpec } from '#model/service.js'
 import { isPlaced, type Task } from '#model/task.js'
@@ -18,8 +17,8 @@ import { byCreation } from './slots.js'
 const checksPerPassMax = 1_000
 
 /**
- * The tasks that their node may no longer run, because its labels, role or platform break a constraint, it has gone
- * back to a release that lacks a feature of theirs, or its resources are too small for all reservations.
+ * The tasks that their node may no longer run, because its labels, role or platform break a constraint, or its
+ * resources are too small for all reservations.
  * The newest tasks are removed first. Drained nodes are left to the
  * orchestrators, and paused nodes keep their tasks.
  */
@@ -30,16 +29,9 @@ function misfits(node: Node, tasks: readonly Task[], serviceOf: (id: string) => 
     if (task.desiredState < TaskState.assigned || task.desiredState > TaskState.complete) return false
     if (task.status.state < TaskState.assigned || task.status.state >= TaskState.complete) return false
     if (!matchesPlacement(placementOf(task, serviceOf(task.serviceId)), node)) return true
-    if (lacksFeatureOf(task, node)) return true
     // Until it starts, such a task uses the reservation of the one that it replaces.
     return !(task.inPlace && task.desiredState === TaskState.ready) && !free.take(task)
   })
-}
-
-function lacksFeatureOf({ spec, serviceAnnotations: { labels } }: Task, node: Node): boolean {
-  if (runsAtLeast(node, currentRelease)) return false
-  const feature = agentFeatureOf({ labels, task: spec })
-  return feature !== undefined && !runsAtLeast(node, feature.since)
 }
 
 /**

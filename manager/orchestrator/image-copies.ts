@@ -227,7 +227,7 @@ export function chooseSpare(tx: ReadTx, nodes: readonly Node[], serviceId: strin
 }
 
 function canKeep(node: Node): boolean {
-  return canAnswer(node, questions.keepImage)
+  return canAnswer(node)
 }
 
 function isManager({ spec }: Node): boolean {

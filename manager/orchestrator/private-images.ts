@@ -129,7 +129,7 @@ class PrivateImages implements LoopHandler {
     const key = `check ${serviceId}`
     if (!confinement || confinement.exemptImages.includes(image)) return
     if (attempts.checks >= attemptsMax || this.jobs.has(key)) return
-    const nodes = eligibleNodes(view, service).filter((node) => canAnswer(node, questions.checkLogin))
+    const nodes = eligibleNodes(view, service).filter((node) => canAnswer(node))
     const nodeId = nodes[attempts.checks % nodes.length]?.id
     if (nodeId === undefined) return
     attempts.checks++
@@ -184,7 +184,7 @@ function privateImageOf(container: ContainerSpec | undefined): Pick<Attempts, 'i
 function eligibleNodes(view: ReadTx, { spec }: Service): Node[] {
   return view
     .list('node')
-    .filter((node) => canAnswer(node, questions.moveImage) && node.spec.availability === Availability.active)
+    .filter((node) => canAnswer(node) && node.spec.availability === Availability.active)
     .filter((node) => matchesPlacement(spec.task.placement, node))
 }
 

@@ -7,7 +7,6 @@ import { devicesFilter } from './filters/devices.js'
 import { encryptionFilter } from './filters/encryption.js'
 import type { Filter, Refusal } from './filters/filter.js'
 import { hostPortFilter } from './filters/host-port.js'
-import { knownFieldsFilter } from './filters/known-fields.js'
 import { maxReplicasFilter } from './filters/max-replicas.js'
 import { pathsFilter } from './filters/paths.js'
 import { platformFilter } from './filters/platform.js'
@@ -27,7 +26,6 @@ export const defaultFilters: readonly Filter[] = [
   constraintFilter,
   platformFilter,
   // It advises an upgrade, which would not help a node that the task's placement excludes.
-  knownFieldsFilter,
   hostPortFilter,
   maxReplicasFilter,
   spaceFilter,

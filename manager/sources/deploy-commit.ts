@@ -14,6 +14,7 @@ import { holdOf } from '../stacks/rules/hold.js'
 import { sourceOf } from '../stacks/rules/source.js'
 import type { LoopDeps } from '../store/store-loop.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
+import { explainOlderNodes } from '../store/releases.js'
 
 const failedBefore = 'the same change has failed or was rolled back before'
 
@@ -85,7 +86,8 @@ export async function deployCommit(deps: DeployDeps, job: Deployment, signal: Ab
   const finish = (tx: WriteTx, source: StackSource, end: Partial<SourceHead>): void =>
     tx.update('stackSource', { ...source, head: { ...head, ...end }, error: '', answered: request })
   const mustWait = (tx: ReadTx): boolean =>
-    findDeploymentBlocker(tx, 'followed-commit', stack, clock.nowMs()) !== undefined
+    findDeploymentBlocker(tx, 'followed-commit', stack, clock.nowMs()) !== undefined ||
+    explainOlderNodes(tx) !== undefined
   let step: NonNullable<SourceHead['failedStep']> = 'fetch'
   let log: BuildLogWriter | undefined
   const openLog = (): void => {
@@ -148,7 +150,7 @@ export async function deployCommit(deps: DeployDeps, job: Deployment, signal: Ab
         else if (!isLasting) tx.update('stackSource', ended)
         // A hold that came during the build says nothing about the commit.
         else if (isRendered && holdOf(tx, stack)) finish(tx, ended, { state: 'held' })
-        // Nor does a restore. The commit is tried again afterwards.
+        // Nor does a restore or an upgrade. The commit is tried again afterwards.
         else if (isRendered && mustWait(tx)) tx.update('stackSource', ended)
         else finish(tx, ended, { state: 'failed', failedStep, message: messageOf(thrown) + hint })
       })

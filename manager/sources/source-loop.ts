@@ -18,6 +18,7 @@ import type { Jobs } from '../store/loop-jobs.js'
 import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler } from '../store/store-loop.js'
 import type { ReadTx } from '../store/store.js'
+import { explainOlderNodes } from '../store/releases.js'
 
 export type SourceLoopDeps = LoopDeps & DeployDeps
 
@@ -85,8 +86,9 @@ class SourceFollower implements LoopHandler {
       if (answer.error === '' && needsInheritedSubmodules(source)) start()
       else if (answer.error === '' && needsWork(tx, source, answer.commit)) {
         const blocker = findDeploymentBlocker(tx, 'followed-commit', source.id, this.deps.clock.nowMs())
-        if (holdsSchedules(tx)) {
-          if (!isRecorded(source, restoredError)) writes.push(this.recordError(source, restoredError))
+        const wait = holdsSchedules(tx) ? restoredError : explainOlderNodes(tx)
+        if (wait !== undefined) {
+          if (!isRecorded(source, wait)) writes.push(this.recordError(source, wait))
         } else if (!blocker) start()
         // A user who waits for an answer must not wait for hours.
         else if (!blocker.isPassing && source.request > source.answered)

@@ -19,7 +19,6 @@ import { closedPortWarnings } from './rules/closed-ports.js'
 import { checkCopyLabels, failoverWarnings } from './copies.js'
 import { dockerSocketWarnings } from './docker-socket.js'
 import { withoutExternalVolumeLabels } from './external-volumes.js'
-import { checkFeatures, checkProxies, checkTiedNodes } from './features.js'
 import { followWarnings } from './followed-images.js'
 import { hostnameWarnings } from './hostnames.js'
 import { routeFormChecks, routeSecretChecks, routeWarnings } from './http-routes.js'
@@ -79,9 +78,6 @@ const fitChecks: readonly Check[] = [
   checkShippedFiles,
   ...mendableChecks,
   checkScheduleRemoval,
-  checkFeatures,
-  checkTiedNodes,
-  checkProxies,
 ]
 
 /** Every spec passes these, in this order. */

@@ -1,6 +1,7 @@
 import { invalid, StatusError } from '#base/errors.js'
 import { httpRoutesOf, routeAddress } from '#model/http/http-route.js'
 import type { ServiceId } from '#model/ids.js'
+import { oldestRelease } from '#model/release.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { volumeProtectionsOf } from '#model/settings/lost.js'
 import { limited } from '#model/settings/warnings.js'
@@ -8,9 +9,11 @@ import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { isRunningMigration } from '../orchestrator/rules/migrations.js'
 import { checkRemovalUnprotected } from '../stacks/rules/protection.js'
+import { endWayBack, managerReleaseMin } from '../store/releases.js'
 import type { WriteTx } from '../store/store.js'
 import { checkOwns } from './access/refusal.js'
-import { markRemoved, writeSpec, type Origin, type Written } from './write-spec.js'
+import { checkTakesSpec, isNewSpec } from './rules/new-spec.js'
+import { markRemoved, writeSpec, type Origin, type SpecChange, type Written } from './write-spec.js'
 
 /*
  * Creates, updates, rolls back and removes services in a transaction. `service` is as the transaction has it. A refusal throws a
@@ -19,11 +22,21 @@ import { markRemoved, writeSpec, type Origin, type Written } from './write-spec.
 
 /** For volumes that exist already, call `surveyVolumes` before the transaction and `recordPresentVolumes` in it. */
 export function createService(tx: WriteTx, id: ServiceId, spec: ServiceSpec, origin: Origin): Written {
-  return writeSpec(tx, { cause: 'create', id, spec }, origin)
+  return writeSentSpec(tx, { cause: 'create', id, spec }, origin)
 }
 
 export function updateService(tx: WriteTx, service: Service, spec: ServiceSpec, origin: Origin): Written {
-  return writeSpec(tx, { cause: 'update', service, spec }, origin)
+  return writeSentSpec(tx, { cause: 'update', service, spec }, origin)
+}
+
+/** New specs enter the swarm only here. Those of a backup have been in it before. */
+function writeSentSpec(tx: WriteTx, change: SpecChange & { cause: 'create' | 'update' }, origin: Origin): Written {
+  if (origin.isRestore) return writeSpec(tx, change, origin)
+  const stored = change.cause === 'update' ? change.service.spec : undefined
+  checkTakesSpec(tx, stored, change.spec)
+  const written = writeSpec(tx, change, origin)
+  if (managerReleaseMin(tx) === oldestRelease && isNewSpec(stored, change.spec)) endWayBack(tx)
+  return written
 }
 
 /** Gives a service the spec that a revision of its stack has, and creates it if `service` is absent. */

@@ -19,7 +19,6 @@ import { withDefaults } from './defaults/fill.js'
 import { withRestarts } from './defaults/restarts.js'
 import { withRevival } from './defaults/revival.js'
 import { warnOfStopFirst, withDefaultVolumes } from './defaults/volumes.js'
-import { useServiceFeatures } from './features.js'
 import { failedDigestsAfter } from './followed-images.js'
 import { findReplacedServices, releaseSuccessors, type StackFile } from './replaced-services.js'
 import { holdForMigration, skipMigration, withRetry } from './migration-order.js'
@@ -176,7 +175,6 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
       change.cause === 'restore' ? readyToStart(tx, service) : holdForMigration(tx, undefined, service, alongside)
     tx.create('service', withScheduleIfValid(tx, next, undefined, nowMs))
   }
-  useServiceFeatures(tx, admitted.spec)
   tx.actor ??= actor
   // The answer reaches one client at most. Whoever else misses the route finds this in the events and in `inspect`.
   if (admitted.losses.length > 0) {

@@ -1,66 +1,64 @@
+/*
+ * The gate of upgrades. While a node that is not down has the previous release, the swarm takes no new spec, because that
+ * node might drop or ignore a part of it. The cluster's `managerReleaseMin` rises when the last manager is upgraded. Until
+ * then the managers can go back, and from then on an older one does not start (release-guard.ts).
+ */
 import { conflict } from '#base/errors.js'
-import { NodeRole, nodeName, type Node } from '#model/node.js'
+import { listSome } from '#base/list-some.js'
+import { NodeRole, NodeState, nodeName, type Node } from '#model/node.js'
 import {
+  currentRelease,
   explainOutdated,
   isAtLeast,
-  ledByThisRelease,
+  isOutdated,
   oldestRelease,
   outdatedRemedy,
   releaseMinOf,
   runsAtLeast,
-  type ReleaseMin,
+  withoutPatch,
 } from '#model/release.js'
 import type { ReadTx, WriteTx } from './store.js'
 
-/*
- * The rule for upgrades, as in etcd. A feature that older managers would lose or misread is used only once all managers
- * have it. Its first use raises the cluster's `managerReleaseMin`, and older nodes cannot become managers from then on,
- * nor stay managers (release-guard.ts). Features up to `oldestRelease` need no gate.
- */
+const thisRelease = withoutPatch(currentRelease)
 
-/** Whether the swarm has used a feature of this release, so that no older manager can read its log. */
-function usesRelease(tx: ReadTx, release: string): boolean {
-  return isAtLeast(managerReleaseMin(tx).release, release)
+const isManager = ({ spec, managerStatus }: Node): boolean => spec.role === NodeRole.manager || !!managerStatus
+
+/** After an election, a node is neither ready nor down for some seconds. One that is outdated gets no tasks. */
+const isOlder = (node: Node): boolean =>
+  node.status.state !== NodeState.down && !!node.description && !runsAtLeast(node, thisRelease) && !isOutdated(node)
+
+function explainOlder(nodes: readonly Node[], refused: string): string | undefined {
+  if (nodes.length === 0) return undefined
+  const names = listSome(nodes.map(nodeName).sort())
+  const verb = nodes.length === 1 ? 'runs' : 'run'
+  return `the swarm ${refused} while ${names} still ${verb} skep ${oldestRelease}. Finish the upgrade with "skep swarm upgrade"`
 }
 
-/** The managers, and the nodes that are becoming managers, that are not known to run `release` or a later one. */
-export function managersBefore(tx: ReadTx, release: string): Node[] {
-  if (usesRelease(tx, release)) return []
-  const isManager = ({ spec, managerStatus }: Node): boolean =>
-    spec.role === NodeRole.manager || managerStatus !== undefined
-  return tx.list('node').filter((node) => isManager(node) && !runsAtLeast(node, release))
+/** Why the swarm takes no new spec now, with the remedy. */
+export function explainOlderNodes(tx: ReadTx): string | undefined {
+  return explainOlder(tx.list('node').filter(isOlder), 'takes no new or changed service')
 }
 
-/** `h2 (0.3.0), h3 (0.3.0)` */
-function listWithReleases(nodes: readonly Node[]): string {
-  const releaseOf = ({ description }: Node): string => description?.engineVersion ?? 'has not reported its version'
-  return nodes.map((node) => `${nodeName(node)} (${releaseOf(node)})`).join(', ')
+/** Why no stack can be changed now, with the remedy. */
+export function explainOlderManagers(tx: ReadTx): string | undefined {
+  return explainOlder(tx.list('node').filter(isManager).filter(isOlder), 'changes no stack')
 }
 
-/** Throws `conflict` with the managers to upgrade, unless all of them have the release that brought the feature. */
-export function checkManagersHave(tx: ReadTx, release: string, feature: string): void {
-  const older = managersBefore(tx, release)
-  if (older.length > 0)
-    throw conflict(`${feature} needs skep ${release} on all managers: first upgrade ${listWithReleases(older)}`)
+/** Records the oldest release that may manage the swarm: this one once all managers have it, also those that are down. */
+export function recordReleaseMin(tx: WriteTx): void {
+  const isUpgraded = tx.list('node').every((node) => !isManager(node) || runsAtLeast(node, thisRelease))
+  raiseReleaseMin(tx, isUpgraded ? thisRelease : oldestRelease)
 }
 
-/** Records that the swarm uses a feature of this release. Throws as `checkManagersHave`. */
-export function useRelease(tx: WriteTx, release: string, feature: string): void {
-  checkManagersHave(tx, release, feature)
+/** Call it for a new spec. A manager that is down with the previous release could not be trusted with that. */
+export function endWayBack(tx: WriteTx): void {
+  raiseReleaseMin(tx, thisRelease)
+}
+
+function raiseReleaseMin(tx: WriteTx, release: string): void {
   const [cluster] = tx.list('cluster')
-  if (cluster && !usesRelease(tx, release))
-    tx.update('cluster', { ...cluster, managerReleaseMin: release, managerReleaseFeature: feature })
-}
-
-/**
- * Raises the record of a swarm from an older data directory or backup. Managers of `oldestRelease` read it to learn that
- * they must promote no older node. The write also puts a guard into the log, which an earlier leader has not done.
- */
-export function recordOldestRelease(tx: WriteTx): void {
-  const [cluster] = tx.list('cluster')
-  const { release, feature } = managerReleaseMin(tx)
-  if (cluster && release === oldestRelease && feature === undefined)
-    tx.update('cluster', { ...cluster, ...ledByThisRelease })
+  if (cluster && (cluster.managerReleaseMin === undefined || !isAtLeast(cluster.managerReleaseMin, release)))
+    tx.update('cluster', { ...cluster, managerReleaseMin: release })
 }
 
 /** Throws `conflict` if a node of this release may not run in the swarm. `who` is the node, for the message. */
@@ -71,10 +69,10 @@ export function checkMayRun(release: string, who: string): void {
 /** Throws `conflict` if a node of this release is too old to be a manager. `who` is the node, for the message. */
 export function checkMayManage(tx: ReadTx, release: string, who: string): void {
   checkMayRun(release, who)
-  const wanted = managerReleaseMin(tx).release
+  const wanted = managerReleaseMin(tx)
   if (isAtLeast(release, wanted)) return
   throw conflict(
-    `${who} runs skep ${release} and cannot be a manager, because the swarm uses features of ${wanted}: upgrade it first, or keep it a worker`,
+    `${who} runs skep ${release} and cannot be a manager, because the managers run ${wanted}: upgrade it first`,
   )
 }
 
@@ -83,6 +81,15 @@ export function checkNodeMayManage(tx: ReadTx, node: Node | undefined): void {
   if (node?.description) checkMayManage(tx, node.description.engineVersion, `node ${nodeName(node)}`)
 }
 
-export function managerReleaseMin(tx: ReadTx): ReleaseMin {
+export function managerReleaseMin(tx: ReadTx): string {
   return releaseMinOf(tx.list('cluster')[0])
+}
+
+export function managersBefore(tx: ReadTx, release: string): Node[] {
+  if (isAtLeast(managerReleaseMin(tx), release)) return []
+  return tx.list('node').filter((node) => isManager(node) && !runsAtLeast(node, release))
+}
+
+export function useRelease(tx: WriteTx, release: string, _feature: string): void {
+  raiseReleaseMin(tx, release)
 }

@@ -1,10 +1,12 @@
 import { invalid } from '#base/errors.js'
+import { releaseMinOf } from '#model/release.js'
 import type { Task } from '#model/task.js'
+import { withoutGuard } from '#model/upgrade/log-guards.js'
 import { upgradeRow } from '#model/upgrade/upgrade-row.js'
 import { storeChangeCodecOf } from '#wire/encoding/object-codecs.js'
 import { fromRestoreMessage, toRestoreMessage, type RestoreMessage } from '#wire/encoding/restore-codec.js'
 import { idOf, type ChangeCodec, type ReleasedAddress, type StoreAction, type TasksBefore } from './change.js'
-import { guardFor, passGuard } from './release-guard.js'
+import { checkThisRelease } from './release-guard.js'
 import { storedTask } from './stored-task.js'
 import { declarations, tableNames, type TableName, type Tables } from './tables.js'
 import { progressSince, withProgress, type TaskProgress } from './task-progress.js'
@@ -36,15 +38,14 @@ export const wireChangeCodec: ChangeCodec = {
     for (const action of actions)
       if (action.action !== 'remove') timeMs = Math.max(timeMs, action.object.meta.updatedAtMs)
     const written = actions.map((action) => toWire(action, before))
-    const cluster = written.findLast((action) => action.cluster)?.cluster
-    const guard = cluster && guardFor(cluster)
-    if (guard) written.push({ ...blankAction, ...guard } as WireAction)
     return storeChangeCodec.encode({ actions: written, timeMs, released: [...released], writeId })
   },
   decode: (data, before) => {
     const { actions, released, writeId } = storeChangeCodec.decode(data)
+    // The change may also name tables of that later release, which would be a less useful error.
+    for (const { cluster } of actions) if (cluster) checkThisRelease(releaseMinOf(cluster))
     return {
-      actions: passGuard(actions).map((action) => toAction(action, before)),
+      actions: withoutGuard(actions).map((action) => toAction(action, before)),
       ...(released.length > 0 && { released }),
       ...(writeId !== undefined && { writeId }),
     }

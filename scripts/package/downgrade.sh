@@ -15,9 +15,9 @@ is_at_least() { [ "$(printf '%s\n%s\n' "${1%%[!0-9.]*}" "$2" | sort -V | head -n
 check_downgrade() {
   record=$(data_root)/swarm/raft/release-min
   [ -r "$record" ] || return 0
-  { read -r needed && read -r feature; } <"$record" || return 0
+  read -r needed <"$record" || return 0
   ! is_at_least "$1" "$needed" || return 0
-  echo "skep $1 cannot be installed: this host is a manager, and its swarm needs $needed or later${feature:+, because it has used $feature}." >&2
+  echo "skep $1 cannot be installed: this host is a manager, and its swarm needs $needed or later." >&2
   echo "Nothing was changed. Keep the installed release, or see /usr/share/doc/skep/docs/operate/upgrade.md#go-back." >&2
   return 1
 }
@@ -25,15 +25,8 @@ check_downgrade() {
 # For prerm, with its arguments (deb-prerm(5)). $VERSION is the release of the package that the script belongs to.
 check_replacement() {
   case $1 in
-    upgrade)
-      ! is_at_least "$2" "$VERSION" || return 0
-      ! check_downgrade "$2" || return 0
-      # After a failed prerm, dpkg asks the prerm of the incoming package, and goes on if that succeeds (Debian Policy,
-      # 6.6). Before 0.5.0 it always does. Without that script in its staging directory, dpkg gives up. The directory is no
-      # documented interface, but dpkg has no other veto. If it moves, the old manager still refuses to start.
-      is_at_least "$2" 0.5.0 || rm -f "${DPKG_ADMINDIR:-/var/lib/dpkg}/tmp.ci/prerm"
-      return 1
-      ;;
+    upgrade) is_at_least "$2" "$VERSION" || check_downgrade "$2" ;;
+    # After a failed prerm, dpkg asks the prerm of the incoming package, and goes on if that succeeds (Debian Policy, 6.6).
     failed-upgrade) check_downgrade "$VERSION" ;;
   esac
 }

@@ -39,6 +39,7 @@ import { userRoutes } from './users/handlers.js'
 import { volumeArchiveRoutes } from './volumes/archives.js'
 import { volumeBackupRoutes } from './volumes/backups.js'
 import { volumeRoutes } from './volumes/handlers.js'
+import { withReleaseGate } from './release-gate.js'
 
 /** All operations of the Engine API. */
 export function apiRoutes(deps: ApiDeps): Route[] {
@@ -81,5 +82,12 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...statsRoutes(deps),
   ]
   const { access, images, managerImages, remote, volumes } = deps
-  return withAccessChecks(routes, { access, images, managerImages, remote, volumes, loggedTasks })
+  return withAccessChecks(withReleaseGate(routes, deps.swarm), {
+    access,
+    images,
+    managerImages,
+    remote,
+    volumes,
+    loggedTasks,
+  })
 }

@@ -17,6 +17,7 @@ export function createEngineApi(endpoint: Endpoint, node: string | undefined): E
       managers,
       dialSsh,
       reusesSessions: true,
+      isCommand: true,
       name: findOwnName(process.env),
       ...(tls && { tls }),
       ...(apiVersion && { apiVersion }),

@@ -3,6 +3,8 @@ import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
 import { errnoOf, errorCodeOf, invalid, StatusError } from '#base/errors.js'
 import { clientNameHeader } from '#model/access/actor.js'
+import { changesStack, checkCommandRelease, commandAgent, releaseHeader } from '#model/command-release.js'
+import { currentRelease } from '#model/release.js'
 import {
   DaemonError,
   HttpClient,
@@ -37,6 +39,14 @@ export interface ClientOptions {
   node?: string
   /** A name such as `ann@laptop`. A stack's history shows it if the daemon does not know the user. */
   name?: string | undefined
+  /** Set by the command, which changes a stack or its data only through a daemon of its own release. */
+  isCommand?: boolean
+}
+
+/** What a daemon says of itself. Docker's engine has no `release`. */
+interface Greeting {
+  apiVersion: string
+  release: string | undefined
 }
 
 /**
@@ -47,6 +57,7 @@ export interface ClientOptions {
 export class Client {
   readonly http: HttpClient
   private version: string | undefined
+  private greeting: Greeting | undefined
 
   constructor(private readonly options: ClientOptions) {
     const { tls, dialSsh, node } = options
@@ -73,8 +84,7 @@ export class Client {
   }
 
   async json<T>(method: string, path: string, options: CallOptions = {}): Promise<T> {
-    const call = (): Promise<T> =>
-      this.request(method, path, (versioned) => this.http.json<T>(method, versioned, this.withName(method, options)))
+    const call = (): Promise<T> => this.request(method, path, options, (...sent) => this.http.json<T>(method, ...sent))
     if (method !== 'GET' || !this.options.dial) return call()
     // Another manager can answer a read, so a command that waits for a deployment outlives its manager.
     return call().catch((thrown: unknown) => {
@@ -86,7 +96,7 @@ export class Client {
 
   /** The answer, with its body unread. */
   send(method: string, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
-    return this.request(method, path, (versioned) => this.http.send(method, versioned, this.withName(method, options)))
+    return this.request(method, path, options, (...sent) => this.http.send(method, ...sent))
   }
 
   /** The JSON objects of a streamed answer (`/events`, `/images/load`), one per line. */
@@ -102,7 +112,7 @@ export class Client {
   }
 
   hijack(method: string, path: string, options: CallOptions = {}): Promise<HijackedConnection> {
-    return this.request(method, path, (versioned) => this.http.hijack(method, versioned, options))
+    return this.request(method, path, options, (...sent) => this.http.hijack(method, ...sent))
   }
 
   /** The API version, which the first call requests from the daemon. */
@@ -111,18 +121,34 @@ export class Client {
     return this.version
   }
 
-  private async request<T>(method: string, path: string, send: (versioned: string) => Promise<T>): Promise<T> {
+  /** Throws `conflict` if this is the command, and the daemon is a skepd of another release. */
+  async checkRelease(): Promise<void> {
+    const release = this.options.isCommand ? (await this.greet()).release : undefined
+    if (release !== undefined) checkCommandRelease(currentRelease, release)
+  }
+
+  private async request<T>(
+    method: string,
+    path: string,
+    options: CallOptions,
+    send: (versioned: string, options: CallOptions) => Promise<T>,
+  ): Promise<T> {
     try {
-      return await send(await this.versionedPath(path))
+      return await send(await this.versionedPath(path), await this.withSender(method, path, options))
     } catch (thrown) {
       throw explainMissingRoute(thrown, method, path)
     }
   }
 
-  private withName(method: string, options: CallOptions): CallOptions {
-    const { name } = this.options
-    if (name === undefined || method === 'GET') return options
-    return { ...options, headers: { [clientNameHeader]: name, ...options.headers } }
+  private async withSender(method: string, path: string, options: CallOptions): Promise<CallOptions> {
+    const { name, isCommand } = this.options
+    if (method === 'GET') return options
+    if (changesStack(method, path, options.body)) await this.checkRelease()
+    const headers = {
+      ...(isCommand && { 'User-Agent': commandAgent, [releaseHeader]: currentRelease }),
+      ...(name !== undefined && { [clientNameHeader]: name }),
+    }
+    return { ...options, headers: { ...headers, ...options.headers } }
   }
 
   private async versionedPath(path: string): Promise<string> {
@@ -134,11 +160,15 @@ export class Client {
     return `/v${await this.apiVersion()}${path}`
   }
 
+  private async greet(): Promise<Greeting> {
+    if (this.greeting) return this.greeting
+    const { headers } = (await this.http.send('GET', '/_ping')).resume()
+    const apiVersion = /^\d+\.\d+$/.exec(String(headers['api-version']))?.[0] ?? '1.24'
+    return (this.greeting = { apiVersion, release: /^Skep\/(\S+)/.exec(String(headers['server']))?.[1] })
+  }
+
   private async negotiate(): Promise<string> {
-    const response = await this.http.send('GET', '/_ping')
-    response.resume()
-    const offered = response.headers['api-version']
-    const server = typeof offered === 'string' && /^\d+\.\d+$/.test(offered) ? offered : '1.24'
+    const { apiVersion: server } = await this.greet()
     if (compareVersions(server, '1.24') < 0) {
       throw new StatusError('unsupported', `the daemon speaks API version ${server} at most; 1.24 or later is needed`)
     }

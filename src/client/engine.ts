@@ -96,4 +96,9 @@ export class EngineApi {
   direct(): EngineApi {
     return new EngineApi(this.client.splitNode().direct)
   }
+
+  /** See `Client.checkRelease`. */
+  checkRelease(): Promise<void> {
+    return this.client.checkRelease()
+  }
 }

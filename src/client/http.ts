@@ -13,7 +13,8 @@ import { addressAttemptMs } from '#base/address-attempt.js'
 import { StatusError, errnoOf, messageOf, type ErrorKind } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
 import { errorCodeHeader, headErrorHeader } from '#model/engine-api/extensions.js'
-import { currentRelease, releaseHeader } from '#model/release.js'
+import { commandAgent } from '#model/command-release.js'
+import { currentRelease } from '#model/release.js'
 import { receivedErrorCode } from '#model/monitoring/stored-text.js'
 import { dockerErrorCode } from './docker-errors.js'
 import { hostText, type Host, type SshHost } from './host.js'
@@ -181,8 +182,7 @@ export class HttpClient {
 
   private open(method: string, path: string, options: CallOptions, agent?: Agent): ClientRequest {
     const headers: Record<string, string> = {
-      'User-Agent': 'skep',
-      [releaseHeader]: currentRelease,
+      'User-Agent': `${commandAgent}/${currentRelease}`,
       ...options.headers,
     }
     if (options.body !== undefined) headers['Content-Type'] = 'application/json'

@@ -144,10 +144,8 @@ export interface Cluster {
   /** Set if the swarm began on a host of Docker's swarm. All nodes then keep off Docker's ports, for one firewall rule. */
   isBesideDocker?: boolean
   fipsEnabled: boolean
-  /** The newest release whose features the swarm has used. Older nodes cannot be managers. Absent for the first. */
+  /** The oldest release that may manage the swarm. Read it with `releaseMinOf`. */
   managerReleaseMin?: string
-  /** What has raised `managerReleaseMin`, as users know it. Leaders before 0.5.0 drop it. */
-  managerReleaseFeature?: string
   /**
    * Set once the swarm was restored from a backup: whether it holds its schedules, and since when it does or does not.
    * It is outside the spec, because clients replace that as a whole.

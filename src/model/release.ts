@@ -1,16 +1,18 @@
+/*
+ * The rule for releases. Nodes of this release and of the one before share a swarm during an upgrade, and it takes no new
+ * spec meanwhile (manager/store/releases.ts). A command that changes a stack or its data has the managers' release
+ * (command-release.ts). Stored data of every release is converted where it is decoded (upgrade/). So no feature asks for
+ * a release.
+ */
 import type { Cluster } from './cluster.js'
 import type { Node } from './node.js'
 
-/** The release of a node that names none when it joins. */
 export const firstRelease = '0.1.0'
 
 /** The number of this release. It equals the version in `package.json`. */
 export const currentRelease = '0.7.0'
 
-/**
- * The oldest release whose nodes may run beside this one. Features up to it need no gate. Stored data of every release
- * stays readable.
- */
+/** The oldest release whose nodes may run beside this one. */
 export const oldestRelease = releaseBefore(currentRelease)
 
 /**
@@ -28,10 +30,16 @@ export function runsAtLeast({ description }: Pick<Node, 'description'>, wanted: 
   return description !== undefined && isAtLeast(description.engineVersion, wanted)
 }
 
-/** `0.3.0` for `0.4.2`: an upgrade of running nodes may not skip it. */
+/** `1.4.0` for `1.4.2`. A patch changes neither what a file means nor what is stored, so it counts as the same release. */
+export function withoutPatch(version: string): string {
+  const [major = 0, minor = 0] = numbersOf(version)
+  return `${major}.${minor}.0`
+}
+
+/** `1.3.0` for `1.4.2`: an upgrade of running nodes may not skip it. */
 export function releaseBefore(version: string): string {
   const [major = 0, minor = 0] = numbersOf(version)
-  return minor > 0 ? `${major}.${minor - 1}.0` : firstRelease
+  return `${major}.${Math.max(0, minor - 1)}.0`
 }
 
 /** Whether the node has reported a release that may not run beside this one. */
@@ -39,27 +47,10 @@ export function isOutdated({ description }: Pick<Node, 'description'>): boolean 
   return description !== undefined && !isAtLeast(description.engineVersion, oldestRelease)
 }
 
-/** skep's client names its release in this header, since 0.5.0. */
-export const releaseHeader = 'x-skep-release'
-
-/** The oldest release that may manage a swarm. */
-export interface ReleaseMin {
-  release: string
-  /** What the swarm has used of that release. */
-  feature?: string
-}
-
-export function releaseMinOf(cluster: Cluster | undefined): ReleaseMin {
-  const { managerReleaseMin: release = firstRelease, managerReleaseFeature: feature } = cluster ?? {}
-  if (!isAtLeast(release, oldestRelease)) return { release: oldestRelease }
-  return { release, ...(feature !== undefined && { feature }) }
-}
-
-/** The record of a swarm that this release leads, and that has used none of its features. */
-export const ledByThisRelease = { managerReleaseMin: oldestRelease, managerReleaseFeature: `skep ${currentRelease}` }
-
-export function explainReleaseMin({ release, feature }: ReleaseMin): string {
-  return `the swarm needs ${release} or later on its managers${feature === undefined ? '' : `, because it has used ${feature}`}`
+/** The oldest release that may manage the swarm, and so the one to which its managers can go back. */
+export function releaseMinOf(cluster: Cluster | undefined): string {
+  const recorded = cluster?.managerReleaseMin
+  return recorded !== undefined && isAtLeast(recorded, oldestRelease) ? recorded : oldestRelease
 }
 
 /** Why a node is refused. `who` is the node, for the message. */

@@ -37,7 +37,7 @@ export class ImageFinder {
   /** The nodes to ask. `isEveryNode` is false if there are more workers than are asked. */
   listReachable(): { managers: Node[]; workers: Node[]; isEveryNode: boolean } {
     const { view, nodeId } = this.deps.manager()
-    const nodes = view.list('node').filter((node) => node.id === nodeId || canAnswer(node, questions.namedImage))
+    const nodes = view.list('node').filter((node) => node.id === nodeId || canAnswer(node))
     const isManager = ({ id, spec }: Node): boolean => id === nodeId || spec.role === NodeRole.manager
     const workers = nodes.filter((node) => !isManager(node))
     return {

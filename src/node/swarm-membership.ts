@@ -42,7 +42,7 @@ import type { ManagerDisk } from './manager-disk.js'
 import { ManagerRole } from './manager-role.js'
 import { createPeerManager } from './peer-manager.js'
 import { checkNoReleaseIsSkipped } from './release-check.js'
-import { checkRecordedRelease, recordReleaseMin } from './release-record.js'
+import { checkRecordedRelease, followReleaseMin } from './release-record.js'
 import { sendUsage } from './send-usage.js'
 import type { SwarmState } from './state-file.js'
 import { WayBack } from './way-back.js'
@@ -230,7 +230,7 @@ export class SwarmMembership {
         this.managers.addOwn(state.advertiseAddress, ended)
         manager.raft.onLeadership(this.session.followOwnManager(state.advertiseAddress))
         if (hasMoved(state)) void callAbsentNodes(manager, advertised, deps, ended)
-        void recordReleaseMin(manager, deps, ended)
+        void followReleaseMin(manager, deps, ended)
         deps.onManager?.(manager, ended)
       },
       ...(deps.networkPlugins && { networkPlugins: deps.networkPlugins }),

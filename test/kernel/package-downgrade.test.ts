@@ -5,9 +5,6 @@ import { dirname, join } from 'node:path'
 import { exec, execOk, type ExecResult } from '#sys/exec.js'
 import { archiveScript, debianScripts } from '../../scripts/package/maintainer-scripts.mjs'
 
-/** The prerm of 0.4.0 and earlier succeeds for all that a replacement asks of it. */
-const earlierPrerm = '#!/bin/sh\nset -e\nif [ "$1" = remove ]; then false; fi\n'
-
 /** Real dpkg, with a root directory and a database of its own. The packages have only their prerm. */
 describe('a package that is older than the installed one', () => {
   let folder: string
@@ -21,7 +18,7 @@ describe('a package that is older than the installed one', () => {
     const tree = join(folder, version)
     const control = `Package: skep\nVersion: ${version}\nArchitecture: all\nMaintainer: skep\nDescription: skep\n`
     write(join(tree, 'DEBIAN/control'), control)
-    write(join(tree, 'DEBIAN/prerm'), /^0\.[34]\./.test(version) ? earlierPrerm : debianScripts(version).prerm)
+    write(join(tree, 'DEBIAN/prerm'), debianScripts(version).prerm)
     write(join(tree, 'version'), version)
     await execOk('dpkg-deb', ['-Znone', '--build', tree, `${tree}.deb`])
     const own = [`--root=${root()}`, `--log=${join(folder, 'log')}`, '--force-script-chrootless']
@@ -48,28 +45,19 @@ describe('a package that is older than the installed one', () => {
     folder = mkdtempSync(join(tmpdir(), 'package-downgrade-'))
     for (const name of ['updates', 'info']) mkdirSync(root(`var/lib/dpkg/${name}`), { recursive: true })
     write(root('var/lib/dpkg/status'), '')
-    await assertInstalls('0.6.0')
+    await assertInstalls('0.7.0')
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
-  it('is installed on a host that is no manager', () => assertInstalls('0.3.0'))
+  it('is installed on a host that is no manager', () => assertInstalls('0.5.0'))
 
-  it('is installed on a manager as far back as its swarm can go', async () => {
-    record('0.5.0\nskep 0.6.0\n')
-    await assertRefused('0.4.0', /its swarm needs 0\.5\.0 or later/)
-    await assertInstalls('0.5.0')
-  })
-
-  it('is refused if the swarm has used a later feature, although its own script agrees', async () => {
-    record('0.5.0\na maintenance page\n')
-    await assertRefused('0.4.0', /skep 0\.4\.0 cannot be installed: .* needs 0\.5\.0 .* used a maintenance page/)
-    await assertInstalls('0.5.0')
-    await assertInstalls('0.10.0')
-  })
-
-  it('is refused as 0.5.0 once the swarm has used a feature of 0.6.0', async () => {
-    record('0.6.0\na new feature\n')
-    await assertRefused('0.5.0', /skep 0\.5\.0 cannot be installed: .* needs 0\.6\.0 .* used a new feature/)
+  it('is installed on a manager until the last manager is upgraded', async () => {
+    record('0.6.0\n\n')
+    await assertRefused('0.5.0', /its swarm needs 0\.6\.0 or later/)
+    await assertInstalls('0.6.0')
+    await assertInstalls('0.7.0')
+    record('0.7.0\n\n')
+    await assertRefused('0.6.0', /skep 0\.6\.0 cannot be installed: .* needs 0\.7\.0/)
   })
 
   it('refuses itself in place of a later release', async () => {
@@ -80,12 +68,12 @@ describe('a package that is older than the installed one', () => {
 
   it('is refused with a data root in the settings', async () => {
     write(root('etc/skep/daemon.json'), '{\r\n  "data-root":\r\n  "/srv/my skep", "debug": true\r\n}\r\n')
-    record('0.5.0\na private port\n', 'srv/my skep')
-    await assertRefused('0.4.0', /used a private port/)
+    record('0.7.0\n\n', 'srv/my skep')
+    await assertRefused('0.6.0', /needs 0\.7\.0/)
   })
 
   it("is refused by the archive's installer", async () => {
-    record('0.10.0\ntime travel\n')
+    record('0.10.0\n\n')
     write(join(folder, 'archive/install.sh'), archiveScript('0.5.0'))
     mkdirSync(join(folder, 'archive/files'))
     // An installer that goes on must reach neither the settings nor the services of this machine.
@@ -93,6 +81,6 @@ describe('a package that is older than the installed one', () => {
     const words = ['-m', 'sh', '-ec', script, root('var/lib'), join(folder, 'archive/install.sh')]
     const { code, stderr } = await exec('unshare', words)
     assert.equal(code, 1)
-    assert.match(stderr, /^skep 0\.5\.0 cannot be installed: .* used time travel/)
+    assert.match(stderr, /^skep 0\.5\.0 cannot be installed: .* needs 0\.10\.0/)
   })
 })

@@ -84,7 +84,7 @@ async function admitOnNode(
   const used = new Set<string>(view.tasksByService(id).flatMap((task) => (isPlaced(task) ? task.nodeId : [])))
   const eligible = view
     .list('node')
-    .filter((node) => canAnswer(node, questions.admitImage) && node.spec.availability === Availability.active)
+    .filter((node) => canAnswer(node) && node.spec.availability === Availability.active)
     .filter((node) => matchesPlacement(spec.task.placement, node))
   const running = eligible.filter((node) => used.has(node.id))
   const nodes = running.length > 0 ? running : eligible

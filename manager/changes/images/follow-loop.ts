@@ -22,6 +22,7 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 import type { ReadTx } from '../../store/store.js'
 import { deployDigest, type DeployDeps, type ImageUpdate } from './deploy-digest.js'
 import { TagWatch, type Watched } from './tag-watch.js'
+import { explainOlderNodes } from '../../store/releases.js'
 
 export interface FollowDeps extends LoopDeps, DeployDeps {}
 
@@ -31,7 +32,7 @@ const pauseMaxMs = 3_600_000
 /** A wait for another deployment is ordinary for this long. */
 const turnWaitMaxMs = 15 * 60_000
 
-const stackTables = ['stack', 'stackGrants', 'stackSource', 'stackRestore', 'cluster']
+const stackTables = ['stack', 'stackGrants', 'stackSource', 'stackRestore', 'cluster', 'node']
 const codes = ['image-unreadable', 'image-available', 'image-waiting'] as const
 
 /** Why a new digest is not deployed. */
@@ -162,6 +163,8 @@ class ImageFollower implements LoopHandler {
         cause: 'this swarm was restored from a backup',
         remedy: asSentence(scheduleHoldRemedy),
       }
+    if (explainOlderNodes(tx) !== undefined)
+      return { level: 'warning', cause: 'not all nodes are upgraded', remedy: 'Finish with "skep swarm upgrade".' }
     const activity = findBlocker(tx, 'followed-image', { stack })?.activity
     // A download may rightly take hours, and a restore that is stuck has a problem of its own.
     if (activity && 'restore' in activity)

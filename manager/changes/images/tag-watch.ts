@@ -150,7 +150,7 @@ export class TagWatch {
     const managers = store
       .view()
       .managers()
-      .filter((node) => canAnswer(node, question))
+      .filter((node) => canAnswer(node))
     const node = managers[this.jobs.failuresOf(key) % managers.length]
     if (!node) throw unavailable('no manager is ready to ask the registry')
     const { digest, error, retryAfterMs } = await ask(this.deps, node.id, question, body, signal)

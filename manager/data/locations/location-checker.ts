@@ -104,7 +104,7 @@ class LocationChecker implements LoopHandler {
       this.due.delete(id)
       if (!record) continue
       const node = view.get('node', record.nodeId)
-      if (canAnswer(node, questions.volumeKinds)) {
+      if (canAnswer(node)) {
         if (record.data?.hasVanished) this.loop.wakeWithin(id, vanishedPeriodMs, () => this.due.add(id))
         others.push(record)
         byNode.set(node.id, others)

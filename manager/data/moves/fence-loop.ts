@@ -95,7 +95,7 @@ class FenceLoop implements LoopHandler {
       (tx, { id }) => removeFence(tx, id),
     )
     for (const { id, nodeId, fence } of tasks)
-      if (needed.has(id) && !fence?.isConfirmed && canAnswer(view.get('node', nodeId), questions.fences)) {
+      if (needed.has(id) && !fence?.isConfirmed && canAnswer(view.get('node', nodeId))) {
         this.confirmations.start(nodeId, nodeId)
         this.checkWithin(tickMs)
       }

@@ -12,7 +12,7 @@ import { dataOnNode, type NodeData } from '../rules/node-data.js'
 
 /** All data that is on the node now: what the store knows, and the volumes that the node lists. */
 export async function findLeftData(deps: AskDeps & { store: Store }, nodeId: string): Promise<LeftDataJson> {
-  const listed = canAnswer(deps.store.view().get('node', nodeId), questions.filledVolumes)
+  const listed = canAnswer(deps.store.view().get('node', nodeId))
     ? await ask(deps, nodeId, questions.filledVolumes, undefined).catch(() => undefined)
     : undefined
   const isComplete = listed !== undefined && listed.length < listedVolumesMax

@@ -88,7 +88,7 @@ class DrainChecker {
   private async checkTarget(move: PlannedMove, details: unknown): Promise<void> {
     const { targetId, targetName, volumes } = move
     const takenBytes = Math.round(this.takenBytes.get(targetId) ?? 0)
-    if (canAnswer(this.tx.get('node', targetId), questions.volumeMove))
+    if (canAnswer(this.tx.get('node', targetId)))
       await this.runStep(targetId, { step: 'check', moveId: 'plan', volumes, details, takenBytes }).catch(
         (thrown: unknown) => {
           throw withMessage(thrown, `${targetName}: ${messageOf(thrown)}`)

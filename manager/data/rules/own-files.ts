@@ -22,9 +22,7 @@ export function isCache({ labels }: ServiceSpec, path: string): boolean {
 /** Asks the nodes which of the tasks have many files outside their volumes. Never rejects: no answer means no warning. */
 export async function askForOwnFiles(deps: AskDeps, tx: ReadTx, tasks: readonly Task[]): Promise<Map<Task, OwnFiles>> {
   const found = new Map<Task, OwnFiles>()
-  const askable = tasks.filter(
-    ({ nodeId, status }) => status.container && canAnswer(tx.get('node', nodeId), questions.ownFiles),
-  )
+  const askable = tasks.filter(({ nodeId, status }) => status.container && canAnswer(tx.get('node', nodeId)))
   const askNode = async ([nodeId, own]: [string, Task[]]): Promise<void> => {
     const byId = new Map(
       own.slice(0, ownFilesContainersMax).map((task) => [task.status.container?.containerId ?? '', task]),

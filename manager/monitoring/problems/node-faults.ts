@@ -7,15 +7,7 @@ import { nodeSubject, swarmSubject, type Fault } from '#model/monitoring/problem
 import { isRebooting, rebootLabel, rebootMarkOf } from '#model/hosts/reboot.js'
 import { isDeadHost } from '#model/hosts/outages.js'
 import { answerWaitMaxMs } from '#model/questions/question.js'
-import {
-  explainOutdated,
-  explainReleaseMin,
-  isOutdated,
-  oldestRelease,
-  outdatedRemedy,
-  runsAtLeast,
-  type ReleaseMin,
-} from '#model/release.js'
+import { explainOutdated, isOutdated, oldestRelease, outdatedRemedy, runsAtLeast } from '#model/release.js'
 import { defaultDataPath, describeDataPathFault, type DataPathFacts } from './data-path-fault.js'
 import { mtuFaults } from './mtu-faults.js'
 import { noAnswer, type NodeAnswer, type NodeAnswers } from './node-answers.js'
@@ -28,7 +20,7 @@ export function faultsBetweenHosts(
   nodes: readonly Node[],
   answers: NodeAnswers,
   dataPath: DataPathFacts = defaultDataPath,
-  needed: ReleaseMin = { release: oldestRelease },
+  needed: string = oldestRelease,
 ): Fault[] {
   const ofManagers = new Set(nodes.flatMap(({ managerStatus }) => managerStatus?.address.split(':').at(-1) ?? []))
   const managerPorts = [...ofManagers].sort().join(' and ') || `${defaults.remoteApiPort}`
@@ -49,7 +41,7 @@ function nodeFaults(
   node: Node,
   nodes: readonly Node[],
   answer: NodeAnswer | string | undefined,
-  { managerPorts, dataPath, needed }: { managerPorts: string; dataPath: DataPathFacts; needed: ReleaseMin },
+  { managerPorts, dataPath, needed }: { managerPorts: string; dataPath: DataPathFacts; needed: string },
 ): Fault[] {
   const { id, status, managerStatus } = node
   const name = nodeName(node)
@@ -90,9 +82,9 @@ function nodeFaults(
     const { level, message, remedy } = describeDataPathFault(node, answer, dataPath)
     found.push(fault('node-impaired', level, message, { remedy }))
   }
-  if (managerStatus && node.description && !runsAtLeast(node, needed.release)) {
-    const message = `The manager on ${name} does not start. It runs skep ${node.description.engineVersion}, but ${explainReleaseMin(needed)}.`
-    const remedy = `Install skep ${needed.release} there, or make it a worker with "skep node demote ${referenceTo(node, nodes)}".`
+  if (managerStatus && node.description && !runsAtLeast(node, needed)) {
+    const message = `The manager on ${name} does not start. It runs skep ${node.description.engineVersion}, but the other managers have been upgraded to ${needed}.`
+    const remedy = `Install skep ${needed} there, or make it a worker with "skep node demote ${referenceTo(node, nodes)}".`
     found.push(fault('manager-outdated', 'problem', message, { remedy }))
   } else if (managerStatus?.reachability === 'unreachable') {
     const message = `The other managers cannot reach ${name} at ${managerStatus.address}.`

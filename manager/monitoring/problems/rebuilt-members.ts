@@ -25,7 +25,7 @@ export class RebuiltMembers {
   /** Asks each node to stop reporting a loss in these volumes. Each round of the problems repeats this until it does. */
   clearLosses(tx: ReadTx, rebuilt: readonly VolumeLocation[]): void {
     for (const location of rebuilt)
-      if (!this.jobs.has(location.id) && canAnswer(tx.get('node', location.nodeId), questions.volumeRebuilt))
+      if (!this.jobs.has(location.id) && canAnswer(tx.get('node', location.nodeId)))
         this.jobs.start(location.id, location)
   }
 }

@@ -2,7 +2,6 @@ import { kindOf, messageOf } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
 import { listAllGroups } from '#model/backups/stack-backup.js'
 import { canAnswer } from '#model/questions/question.js'
-import { questions } from '#model/questions/questions.js'
 import type { ReadTx } from '../../store/store.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { findBackupPlace } from '../rules/place.js'
@@ -43,7 +42,7 @@ async function readData(deps: DrillDeps, { run }: Drill, cause: string, signal: 
 
 /** The node that has saved the data, and the managers, are known to reach the repository. */
 function findReader(tx: ReadTx, writerId?: string): string | undefined {
-  const ready = tx.list('node').filter((node) => canAnswer(node, questions.backupJob))
+  const ready = tx.list('node').filter((node) => canAnswer(node))
   const reader =
     ready.find(({ id }) => id === writerId) ??
     ready.find(({ managerStatus }) => managerStatus?.leader) ??

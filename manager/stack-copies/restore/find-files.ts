@@ -18,7 +18,7 @@ export async function findFiles(
   const places = new Map(sources.map(({ name, path }) => [path ?? name, name]))
   const paths = [...new Set(sources.flatMap(({ path }) => path ?? []))]
   const found: FoundData[] = []
-  for (const node of nodes.filter((one) => canAnswer(one, questions.pathStates))) {
+  for (const node of nodes.filter((one) => canAnswer(one))) {
     const filled =
       places.size > paths.length ? await ask(deps, node.id, questions.filledVolumes, undefined, signal) : []
     for (let at = 0; at < paths.length; at += askedPathsMax) {

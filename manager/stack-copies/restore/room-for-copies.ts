@@ -1,7 +1,6 @@
 import type { KeptSet } from '#model/backups/kept-set.js'
 import type { SavedGroup, SavedSource, StackDescription } from '#model/backups/stack-backup.js'
 import { canAnswer } from '#model/questions/question.js'
-import { questions } from '#model/questions/questions.js'
 import type { ChangeDeps } from '../../control/deps.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { listSnapshotNodes } from '../rules/snapshots.js'
@@ -20,7 +19,7 @@ export async function listTooLargeToCopy(
   // The plan says better what is wrong with a node that does not answer.
   await Promise.allSettled(
     listSnapshotNodes({ description }).map(async ({ nodeId }) => {
-      if (!canAnswer(deps.store.view().get('node', nodeId), questions.backupJob)) return
+      if (!canAnswer(deps.store.view().get('node', nodeId))) return
       const { sets, roomBytes } = await runBackupJob(deps, nodeId, 'listKept', { stack: description.stack }, { signal })
       kept.set(nodeId, sets)
       if (roomBytes !== undefined) room.set(nodeId, roomBytes)

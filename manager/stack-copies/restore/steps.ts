@@ -10,7 +10,6 @@ import { snapshotKeptForMs } from '#model/backups/stack-snapshot.js'
 import type { RepositoryAccess } from '#model/data/volume-backup.js'
 import { nodeName } from '#model/node.js'
 import { canAnswer } from '#model/questions/question.js'
-import { questions } from '#model/questions/questions.js'
 import { directoryNameOf } from '#model/backups/directory-name.js'
 import type { ChangeDeps } from '../../control/deps.js'
 import { changeBytesMax } from '../../stacks/record.js'
@@ -145,7 +144,7 @@ export class RestoreSteps {
     const ready = this.deps.store
       .view()
       .list('node')
-      .filter((node) => canAnswer(node, questions.backupJob))
+      .filter((node) => canAnswer(node))
     const node =
       ready.find(({ managerStatus }) => managerStatus?.leader) ??
       ready.find(({ managerStatus }) => managerStatus) ??

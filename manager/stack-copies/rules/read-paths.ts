@@ -9,7 +9,6 @@ import { cleanPath } from '#model/data/task-data.js'
 import type { RepositoryAccess } from '#model/data/volume-backup.js'
 import { nodeName, type Node } from '#model/node.js'
 import { canAnswer, type AskDeps } from '#model/questions/question.js'
-import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec } from '#model/service.js'
 import { isPassingFailure, runBackupJob } from './node-jobs.js'
 import { matchesPlacement } from '../../orchestrator/rules/placement.js'
@@ -81,7 +80,7 @@ function chooseNodes(tx: ReadTx, { nodeId, users }: SavedGroup, { specs, parts }
     parts.some((part) => part.nodeId === id) ? 2 : Number(Boolean(managerStatus))
   const ready = tx
     .list('node')
-    .filter((node) => canAnswer(node, questions.backupJob))
+    .filter((node) => canAnswer(node))
     .sort((a, b) => rankOf(b) - rankOf(a))
   const chosen = users.flatMap(({ service, slot }) => {
     const spec = specs.find(({ name }) => name === service)

@@ -2,7 +2,6 @@ import { TimeLimit } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { canAnswer, type AskDeps } from '#model/questions/question.js'
-import { questions } from '#model/questions/questions.js'
 import { runBackupJob } from './node-jobs.js'
 import { withLostPart } from './snapshot-parts.js'
 import { isUsedByRestore } from './snapshot-retention.js'
@@ -21,7 +20,7 @@ export async function confirmSnapshots(deps: Deps, snapshots: readonly StackSnap
   using limit = new TimeLimit(deps.clock, answerTimeoutMs, () => unavailable('the node does not answer'))
   const held = new Map<string, Set<string>>()
   const askFor = async (nodeId: string, stack: string): Promise<void> => {
-    if (!canAnswer(deps.store.view().get('node', nodeId), questions.backupJob)) return
+    if (!canAnswer(deps.store.view().get('node', nodeId))) return
     const { sets } = await runBackupJob(deps, nodeId, 'listKept', { stack }, { signal: limit.signal })
     held.set(`${nodeId} ${stack}`, new Set(sets.map(({ id }) => id)))
   }

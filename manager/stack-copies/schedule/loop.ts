@@ -2,7 +2,6 @@ import type { BackupPlace } from '#model/backups/backup-place.js'
 import { isRequested, wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
 import { nextRunMs, nextTimeMs, overdueAtMs } from '#model/data/backup-schedule.js'
 import { canAnswer } from '#model/questions/question.js'
-import { questions } from '#model/questions/questions.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { defaultBackupSchedule } from '#model/settings/backup-settings.js'
 import { isBeingRestored } from '../../stacks/rules/operations/activities.js'
@@ -103,8 +102,7 @@ class StackBackupLoop implements LoopHandler {
     } else this.isStale ||= !unrelatedTables.includes(change.table)
     if (change.table === 'cluster' && !deepEqual(change.old?.backups, change.object.backups))
       for (const jobs of [this.backups, this.checks, this.removals]) jobs.cancelWhere(() => true)
-    const { backupJob } = questions
-    if (change.table === 'node' && canAnswer(change.object, backupJob) && !canAnswer(change.old, backupJob))
+    if (change.table === 'node' && canAnswer(change.object) && !canAnswer(change.old))
       this.returnedNodeIds.add(change.object.id)
   }
 

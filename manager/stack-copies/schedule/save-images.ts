@@ -8,7 +8,6 @@ import { nextTimeMs } from '#model/data/backup-schedule.js'
 import { splitReference } from '#model/images/image-reference.js'
 import { isShippedImage } from '#model/images/shipped-image.js'
 import { canAnswer } from '#model/questions/question.js'
-import { questions } from '#model/questions/questions.js'
 import { runOnNode, stepOf, type Run } from './run.js'
 import { findUnpinnedImages, type FoundImage } from './unpinned-images.js'
 import { backupPolicyOf } from '../rules/policy.js'
@@ -45,7 +44,7 @@ export async function saveImages(run: Run, storedIds: readonly string[]): Promis
     nodeId ??
     deps
       .holdersOf(image.service === undefined ? image.id : '')
-      .find((id) => canAnswer(deps.store.view().get('node', id), questions.backupJob)) ??
+      .find((id) => canAnswer(deps.store.view().get('node', id))) ??
     ''
   const awaited = wanted.filter((one) => one.image.service === undefined && !stored.has(one))
   for (let waitedMs = 0; waitedMs < reportWaitMs && !awaited.every(findHolder); waitedMs += lookAgainMs)

@@ -115,7 +115,7 @@ async function askNodes(
   nodeIds: readonly string[],
   name: string,
 ): Promise<{ answers: Answer[]; silentIds: string[] }> {
-  const asked = nodeIds.filter((id) => canAnswer(deps.store.view().get('node', id), questions.namedImage))
+  const asked = nodeIds.filter((id) => canAnswer(deps.store.view().get('node', id)))
   const results = await Promise.allSettled(asked.map((nodeId) => ask(deps, nodeId, namedImage, name, signal)))
   signal.throwIfAborted()
   return {

@@ -65,7 +65,7 @@ export async function testPlace(
     }
   }
   const limit = new Semaphore(askedAtOnce)
-  const nodes = view.list('node').filter((node) => canAnswer(node, questions.backupJob))
+  const nodes = view.list('node').filter((node) => canAnswer(node))
   const results = await Promise.all(
     nodes.map((node) =>
       limit.run(async () => {

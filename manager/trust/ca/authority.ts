@@ -6,7 +6,7 @@ import type { IdSource } from '#base/id.js'
 import type { Cluster } from '#model/cluster.js'
 import type { NodeId } from '#model/ids.js'
 import { Availability, CertificateState, NodeRole, NodeState, type Node, type NodeCertificate } from '#model/node.js'
-import { currentRelease, firstRelease } from '#model/release.js'
+import { currentRelease } from '#model/release.js'
 import { readCsr } from '#pki/csr.js'
 import { parseJoinToken, sameToken } from '#pki/join-token.js'
 import type { CallContext, Caller, Handlers } from '#wire/service-table.js'
@@ -89,7 +89,7 @@ export class Authority {
   /** Adds a new node. The token is checked again within the transaction, because it may have been rotated. */
   private admit(
     role: NodeRole,
-    { csrPem, token, availability, release = firstRelease }: IssueNodeCertificateRequest,
+    { csrPem, token, availability, release = '0.0.0' }: IssueNodeCertificateRequest,
     address: string,
   ): Promise<string> {
     if (availability !== '' && !(availability in Availability)) {

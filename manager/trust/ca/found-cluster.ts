@@ -3,7 +3,7 @@ import type { ClusterId, NodeId } from '#model/ids.js'
 import { CertificateState, NodeRole, NodeState, type Availability, type Node } from '#model/node.js'
 import type { IdSource } from '#base/id.js'
 import { checkApiConfig } from '#model/access/api-port.js'
-import { ledByThisRelease } from '#model/release.js'
+import { currentRelease, withoutPatch } from '#model/release.js'
 import { checkHttpConfig } from '#model/http/http-settings.js'
 import { checkZone } from '#model/jobs/job-schedule.js'
 import { createCsr } from '#pki/csr.js'
@@ -75,7 +75,7 @@ export async function foundCluster(options: FoundOptions): Promise<FoundedCluste
         ca: { ...spec.ca, signingCaKeyPem: '' },
         ...(dataPathMtu ? { dataPathMtu } : {}),
       },
-      ...ledByThisRelease,
+      managerReleaseMin: withoutPatch(currentRelease),
       rootCa: {
         ...root,
         digest,

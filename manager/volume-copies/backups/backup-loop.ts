@@ -100,7 +100,7 @@ class BackupLoop implements LoopHandler {
         for (const nodeId of this.plans.keys()) this.askAtMs.set(nodeId, 0)
     } else if (change.table === 'node') {
       const { object: node, old } = change
-      const hasReturned = canAnswer(node, questions.backupSchedules) && !canAnswer(old, questions.backupSchedules)
+      const hasReturned = canAnswer(node) && !canAnswer(old)
       if (hasReturned && this.deps.store.view().count('volumeBackup') > 0) this.askAtMs.set(change.object.id, 0)
     }
   }
@@ -167,7 +167,7 @@ class BackupLoop implements LoopHandler {
       if (atMs > this.deps.clock.monotonicMs() || this.questions.has(nodeId)) continue
       // An entry that is set again comes last, so the nodes take turns.
       this.askAtMs.delete(nodeId)
-      if (canAnswer(view.get('node', nodeId), questions.backupSchedules)) this.askNode(view, nodeId)
+      if (canAnswer(view.get('node', nodeId))) this.askNode(view, nodeId)
       else this.deps.turns.keepOnly(nodeId, [])
     }
   }

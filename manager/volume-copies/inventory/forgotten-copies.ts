@@ -55,7 +55,7 @@ class ForgottenCopies implements LoopHandler {
     const view = this.deps.store.view()
     if (view.count('volumeLocation') + view.count('volumeStandby') === 0) return
     for (const id of this.unaskedIds)
-      if (canAnswer(view.get('node', id), questions.heldStamps)) this.jobs.start(id, (signal) => this.list(id, signal))
+      if (canAnswer(view.get('node', id))) this.jobs.start(id, (signal) => this.list(id, signal))
     const isAway = (id: string): boolean => (view.get('node', id)?.status.state ?? NodeState.ready) !== NodeState.ready
     for (const [id, copies] of this.forgotten) {
       const held = copies.find(({ volume }) => ![id, ...listHomeIds(view, volume)].some(isAway))
@@ -73,7 +73,7 @@ class ForgottenCopies implements LoopHandler {
     const { store, log } = this.deps
     const { volume, standbyId } = held
     for (const id of listHomeIds(store.view(), volume))
-      if (isForgotten(store.view(), nodeId, held) && canAnswer(store.view().get('node', id), questions.compareStamp))
+      if (isForgotten(store.view(), nodeId, held) && canAnswer(store.view().get('node', id)))
         await ask(this.deps, id, questions.compareStamp, held, signal)
     if (standbyId !== undefined && isForgotten(store.view(), nodeId, held)) {
       log.warn('keeping a standby copy aside that the swarm has forgotten', { volume, node: nodeId })

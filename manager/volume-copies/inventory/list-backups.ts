@@ -104,9 +104,7 @@ async function readRepository(
 
 /** Credentials go only to nodes that the store names. A directory may be a different one on each of them. */
 function chooseReaders({ tx, answers }: Lineage, { repository, writerIds }: Source): Node[] {
-  const able = [...answers.keys()]
-    .map((id) => tx.get('node', id))
-    .filter((node) => canAnswer(node, questions.volumeBackups))
+  const able = [...answers.keys()].map((id) => tx.get('node', id)).filter((node) => canAnswer(node))
   const writers = able.filter(({ id }) => writerIds.includes(id))
   if (repository.startsWith('/') && writers.length > 0) return writers
   return [...writers, ...able.filter(({ managerStatus }) => managerStatus)].slice(0, 1)

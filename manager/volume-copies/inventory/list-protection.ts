@@ -176,7 +176,7 @@ class BackupJudge {
   /** Why a server does not count. Without an answer of the volume's node, only its address can tell. */
   private async doubtServer(homeId: string, repository: string): Promise<string | undefined> {
     const home = this.tx.get('node', homeId)
-    const place = canAnswer(home, questions.repositoryPlace)
+    const place = canAnswer(home)
       ? await ask(this.deps, homeId, questions.repositoryPlace, repository).catch(() => undefined)
       : undefined
     if (place !== undefined) return place === 'disk' ? 'but on the same host' : undefined
@@ -188,7 +188,7 @@ class BackupJudge {
   /** Why a directory does not count. If the node that has written to it is away, a manager may see the same share. */
   private async findDoubt(writerId: string, homeId: string, path: string): Promise<string | undefined> {
     const managers = this.tx.list('node').filter(({ managerStatus }) => managerStatus)
-    const node = [this.tx.get('node', writerId), ...managers].find((one) => canAnswer(one, questions.repositoryPlace))
+    const node = [this.tx.get('node', writerId), ...managers].find((one) => canAnswer(one))
     const unknown = 'which is not known to be a network share, because its host does not answer'
     if (!node) return unknown
     try {

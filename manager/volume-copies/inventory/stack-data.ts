@@ -18,7 +18,7 @@ export async function listStackData(deps: CopiesDeps, stack: string, signal: Abo
   const nodes = tx.list('node')
   const answers = new Map<string, HeldStackVolume[]>()
   const askOne = async (node: Node): Promise<void> => {
-    if (!canAnswer(node, questions.stackVolumes)) return
+    if (!canAnswer(node)) return
     const held = await ask(deps, node.id, questions.stackVolumes, stack, signal).catch(() => undefined)
     if (held) answers.set(node.id, held)
   }

@@ -1,5 +1,6 @@
 import { encodeAppliedChanges, encodeChangePlan, refusedChanges } from '#model/stacks/change-plan.js'
 import { checkServiceCount } from '#model/stacks/stack.js'
+import { checkDeploymentRelease } from '../release-gate.js'
 import type { Handler, Route } from '../route.js'
 import { completeRequest, sentChanges, type RequestDeps } from './request.js'
 
@@ -11,6 +12,7 @@ export function changeRoutes(deps: RequestDeps): Route[] {
   const plan: Handler = async (exchange) => {
     const control = deps.swarm.control()
     const sent = await exchange.readJson(sentChanges)
+    checkDeploymentRelease(deps.swarm, exchange, sent)
     checkServiceCount(sent.services.length)
     const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange, { isPlan: true })
     const made = await control.plan(request, exchange.actor)
@@ -24,6 +26,7 @@ export function changeRoutes(deps: RequestDeps): Route[] {
     const planId = query.has('plan') ? (query.text('plan') ?? '') : undefined
     const control = deps.swarm.control()
     const sent = await exchange.readJson(sentChanges)
+    checkDeploymentRelease(deps.swarm, exchange, sent)
     checkServiceCount(sent.services.length)
     const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange)
     if (errors.length > 0) throw refusedChanges(errors)

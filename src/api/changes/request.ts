@@ -31,7 +31,6 @@ import { createBody } from '../networks/shape.js'
 import { rawAuthHeader, withAuth } from '../registry-auth.js'
 import { completeSpec, type CompletionDeps } from '../services/completed-spec.js'
 import { decodeServiceSpec } from '../services/empty-objects.js'
-import { explainStrippedOptions, keepLaterSettings } from '../services/older-commands.js'
 import { stackInputs } from './inputs.js'
 import { findLostImages } from './revision-images.js'
 
@@ -178,7 +177,7 @@ interface CompletedRequest {
 export async function completeRequest(
   deps: RequestDeps,
   { restartedServices, ...sent }: SentChanges,
-  { signal, rights, headers }: Pick<Exchange, 'signal' | 'rights' | 'headers'>,
+  { signal, rights }: Pick<Exchange, 'signal' | 'rights'>,
   { isPlan = false } = {},
 ): Promise<CompletedRequest> {
   const { stack, rollbackTo } = sent
@@ -193,11 +192,6 @@ export async function completeRequest(
   // The leader refuses the others. Until then, their images and registry logins must not be used.
   const allowed = services.filter(({ spec }) => coversStack(rights, spec.labels[stackLabel]))
   const stored = new Map(allowed.map((service) => [service.spec.name, service]))
-  const wanted = sent.services.map((written) => {
-    const old = sent.rolledBackServices?.includes(written.name) ? undefined : stored.get(written.name)?.spec
-    const { spec, warnings } = keepLaterSettings({ headers }, old, written)
-    return { spec, warnings, error: old && explainStrippedOptions({ headers }, 'deployment', old, spec) }
-  })
   const hasDefaults =
     sent.defaults === true ||
     sent.file !== undefined ||
@@ -206,7 +200,7 @@ export async function completeRequest(
   setMaxListeners(0, signal)
   const turns = new Semaphore(completedAtOnce)
   const completed = await Promise.all(
-    wanted.map(({ spec }) => {
+    sent.services.map((spec) => {
       const intent = {
         wasLookedUp: false,
         isPlan,
@@ -217,15 +211,10 @@ export async function completeRequest(
       return turns.run(() => completeSpec(deps, spec, stored.get(spec.name), intent), signal)
     }),
   )
-  const warningsOf = new Map(
-    completed.map(({ spec, warnings, notices }, at) => [
-      spec.name,
-      [...(wanted[at]?.warnings ?? []), ...warnings, ...notices],
-    ]),
-  )
+  const warningsOf = new Map(completed.map(({ spec, warnings, notices }) => [spec.name, [...warnings, ...notices]]))
   return {
     request: { ...sent, networks: sent.networks.map(decodeNetworkSpec), services: completed.map(({ spec }) => spec) },
-    errors: [...errors, ...lostImages, ...wanted.flatMap(({ error }) => error ?? [])],
+    errors: [...errors, ...lostImages],
     withWarnings: (change) =>
       change.kind === 'service'
         ? { ...change, warnings: [...(warningsOf.get(change.name) ?? []), ...change.warnings] }

@@ -19,7 +19,6 @@ import type { LoggedTasks } from '../tasks/logged-tasks.js'
 import { serviceLogHandlers } from './log-handlers.js'
 import { mergedLogHandler } from './merged-log-handler.js'
 import { describeNewImage, getsNotices, noticesFor } from './notices.js'
-import { explainStrippedOptions } from './older-commands.js'
 import { oneOffRoutes } from './one-off-handlers.js'
 import { volumeWarningsOf } from './volume-warnings.js'
 import { noteStackServices } from '../stacks/docker-commands.js'
@@ -127,8 +126,6 @@ function serviceHandlers(deps: Deps) {
     }
     const service = await control.getService(exchange.param('id'))
     if (authFrom === 'previous-spec' && !service.previousSpec) throw invalid('service does not have a previous spec')
-    const stripped = intent.isRollback ? undefined : explainStrippedOptions(exchange, 'update', service.spec, spec)
-    if (stripped !== undefined) throw invalid(stripped)
     // Without new credentials, the service keeps its own, unless its image moves to another registry.
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
     const auth = rawAuthHeader(exchange.headers) ?? loginFor(known?.task.container, spec.task.container?.image ?? '')

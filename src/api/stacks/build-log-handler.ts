@@ -26,7 +26,7 @@ export function buildLogHandler({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'clock
     const name = nodeName(node)
     const away = (): Error =>
       unavailable(`the log of this build is on ${name}, which does not answer. Try again when it is back`)
-    if (!canAnswer(node, questions.buildLog)) throw away()
+    if (!canAnswer(node)) throw away()
     const asking = { askNode: control.askNode, clock }
     const part = await ask(asking, node.id, questions.buildLog, { id: build.id, offset }, exchange.signal).catch(
       (thrown: unknown) => {

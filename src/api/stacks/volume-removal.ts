@@ -124,7 +124,7 @@ async function askNodes<Body, Answer>(
   const askOne = async (node: Node): Promise<void> => {
     const host = nodeName(node)
     try {
-      if (!canAnswer(node, question)) throw invalid('it is down')
+      if (!canAnswer(node)) throw invalid('it is down')
       answers.push({ host, answer: await ask({ askNode, clock }, node.id, question, body, signal) })
     } catch (thrown) {
       failures.push({ host, thrown })

@@ -62,6 +62,8 @@ export interface SwarmBackend {
   info(): Promise<SwarmInfo>
   /** As `info`, without the cluster and its numbers of nodes. Cheap, because clients ask before each command. */
   localInfo(): SwarmInfo
+  /** Why no stack can be changed now, if this is a manager and another one that is not down has an earlier release. */
+  explainOlderManagers(): string | undefined
   /**
    * The cluster's control API, served by the leader. Throws `unavailable` with Docker's text if this node is not a
    * manager or is locked, or if there is no leader.

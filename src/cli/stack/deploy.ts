@@ -23,6 +23,8 @@ export async function deployStack(
   file: StackFile,
   options: DeployOptions,
 ): Promise<Deployed | number> {
+  // The first request that needs the managers' release comes only after the builds.
+  await context.api.checkRelease()
   warnOfFile(context, file)
   // A pipe whose first command has failed gives an empty file.
   if (options.prune && file.locations.size === 0)

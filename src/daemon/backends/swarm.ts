@@ -17,6 +17,7 @@ import { nodeName } from '#model/node.js'
 import { releaseMinOf } from '#model/release.js'
 import { splitAddress } from '#node/addresses.js'
 import type { SwarmNode } from '#node/swarm-node.js'
+import { explainOlderManagers } from '#manager/store/releases.js'
 import { watchSwarm } from './swarm-watch.js'
 
 /** This host's part in a swarm, for the API. */
@@ -39,6 +40,10 @@ export function swarmBackend(node: SwarmNode, needs: SwarmBackend['needs'], cloc
     },
     readmit: (options) => node.readmit(options),
     localInfo: () => localInfo(node),
+    explainOlderManagers() {
+      const manager = node.locked ? undefined : node.membership?.manager
+      return manager && explainOlderManagers(manager.store.view())
+    },
     info: () => swarmInfo(node),
     control: () => node.control(),
     usage: async (query) => requireManager().usage.describe(query),
@@ -127,11 +132,7 @@ async function swarmInfo(node: SwarmNode): Promise<SwarmInfo> {
   info.Managers = nodes.filter((one) => one.spec.role === 'manager').length
   if (cluster) {
     info.Cluster = encodeClusterInfo(cluster)
-    const { release, feature } = releaseMinOf(cluster)
-    info.Skep = {
-      ...info.Skep,
-      OldestRelease: { Release: release, ...(feature !== undefined && { Feature: feature }) },
-    }
+    info.Skep = { ...info.Skep, OldestRelease: { Release: releaseMinOf(cluster) } }
   }
   const others = manager.raft.members().flatMap(({ nodeId, address }) => {
     const other = view.get('node', nodeId)

@@ -139,8 +139,7 @@ export class Sites {
     const { swarm, clock } = this.deps
     const { membership } = swarm
     if (nodeId === membership?.identity.nodeId) return this.askContainer(query, signal)
-    if (!membership?.manager?.hasLeader || !canAnswer(view.get('node', nodeId), questions.containerPort))
-      return undefined
+    if (!membership?.manager?.hasLeader || !canAnswer(view.get('node', nodeId))) return undefined
     const asking = { askNode: swarm.control().askNode, clock }
     return ask(asking, nodeId, questions.containerPort, query, signal).catch(() => undefined)
   }

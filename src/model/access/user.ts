@@ -6,7 +6,6 @@ import { isThrowawayName, withoutRehearsal } from '../stacks/stack-seal.js'
 /** The first release whose managers have the table `user`, and serve the API port. */
 export const usersSince = '0.3.0'
 export const defaultKeyLifetimeMs = 365 * 86_400_000
-export const apiPortFeature = '--api-port'
 
 /** Each role may do all that the ones before it may. */
 export const roles = ['viewer', 'deployer', 'admin'] as const

@@ -19,7 +19,7 @@ import {
   wordOf,
   type Kind,
 } from '../schema/kinds.js'
-import { field, isEmpty, message, optional, part, stored, type JsonOf, type ModelOf } from '../schema/message.js'
+import { field, message, optional, part, stored, type JsonOf, type ModelOf } from '../schema/message.js'
 
 /** `test`: [], ["NONE"], ["CMD", ...] or ["CMD-SHELL", line]. For each of the others, 0 inherits the image's value. */
 const healthCheck = message('HealthCheck', {
@@ -268,7 +268,6 @@ export const containerSpec = message('ContainerSpec', {
   ipcMode: optional(32, 'Skep.IpcMode', text),
   /** The credentials to pull the image, as an `X-Registry-Auth` header. Never shown, and never stored by agents. */
   registryAuth: stored(34, text),
-  // Older agents do not know the fields from here on: `newestFieldOf` keeps such tasks away from them.
   cgroupParent: optional(35, 'Skep.CgroupParent', text),
   /** As on `docker run`: `seccomp=` with the profile's JSON, `apparmor=`, `label=`, `no-new-privileges`. */
   securityOptions: field(36, 'Skep.SecurityOpt', texts, {
@@ -304,21 +303,9 @@ export const containerSpec = message('ContainerSpec', {
 
 const securityOption =
   /^(no-new-privileges([=:](true|false))?|writable-cgroups([=:](true|false))?|disable|(seccomp|apparmor|label|systempaths)[=:][^]+)$/
-/** The last field that every release knows. */
-const firstFieldMax = 34
 
 /** The number of the newest field of containers that this release knows. Nodes report it. */
 export const newestContainerField = Math.max(...Object.values(containerSpec.fields).map(({ id }) => id))
-
-/** The newest field that a container uses. Undefined if every release knows all of them. */
-export function newestFieldOf(container: ContainerSpec): { id: number; name: string } | undefined {
-  const { fixedImage: _, ...needed } = container
-  const values = containerSpec.toJson(needed).Skep ?? {}
-  return Object.values(containerSpec.fields)
-    .filter(({ id, name }) => id > firstFieldMax && !isEmpty(values[name.replace('Skep.', '') as keyof typeof values]))
-    .map(({ id, name }) => ({ id, name: name.replace('Skep.', '') }))
-    .sort((a, b) => b.id - a.id)[0]
-}
 
 export interface ContainerSpec extends ModelOf<typeof containerSpec.fields> {}
 export interface HealthCheck extends ModelOf<typeof healthCheck.fields> {}

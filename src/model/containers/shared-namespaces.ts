@@ -1,8 +1,6 @@
 import { flag, text } from '../schema/kinds.js'
 import { field, message } from '../schema/message.js'
 import type { ServiceSpec } from '../service.js'
-import type { SpecFeature } from '../settings/setting.js'
-import { composeRuleSince } from '../stacks/stack-defaults.js'
 import { stackLabel } from '../stacks/stack.js'
 
 /**
@@ -22,12 +20,6 @@ export const sharedNetworkLabel = 'skep.shared-network'
 
 export const namespaceKinds = ['network', 'pid', 'ipc'] as const
 export type NamespaceKind = (typeof namespaceKinds)[number]
-
-export const sharedNamespacesFeature: SpecFeature = {
-  name: 'sharing a namespace with another service',
-  since: composeRuleSince,
-  isForAgents: true,
-}
 
 /** A service's spec, or a task's spec with the labels of its service. */
 type Joiner = Pick<ServiceSpec, 'labels' | 'task'>

@@ -266,7 +266,7 @@ export interface SwarmInfo {
     /** On a manager, the others in its Raft group, if any. Unlike `RemoteManagers`, it has unreachable ones too. */
     OtherManagers?: { NodeID: string; Hostname: string; Addr: string }[]
     /** On a manager, the oldest release to which managers can go back, and what the swarm has used that rules out earlier ones. */
-    OldestRelease?: { Release: string; Feature?: string }
+    OldestRelease?: { Release: string }
   }
 }
 

@@ -181,9 +181,6 @@ export const challengePath = '/.well-known/acme-challenge'
 /** Where every proxy answers for itself, under any name. */
 export const healthPath = '/.well-known/skep/health'
 
-/** Older nodes cannot read a label with this option, and serve none of its routes. */
-export const trustedOnlyFeature = { name: 'the route option trusted-proxy-only', since: '0.5.0', isForAgents: true }
-
 export const isChallengeRoute = ({ path }: HttpRoute): boolean => `${path}/`.startsWith(`${challengePath}/`)
 
 export const isWildcardName = (name: string): boolean => name.startsWith('*.')

@@ -5,11 +5,10 @@
  */
 import type { MountSpec } from '../containers/container-spec.js'
 import type { TaskSpec } from '../service.js'
-import type { SpecFeature } from '../settings/setting.js'
 import { isShippedImage } from './shipped-image.js'
 
 /** An older node would leave the volume empty. */
-export const shippedVolumeFeature: SpecFeature = {
+export const shippedVolumeFeature = {
   name: 'a writable shipped directory',
   since: '0.6.0',
   isForAgents: true,

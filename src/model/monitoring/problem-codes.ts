@@ -65,7 +65,7 @@ export const problemCodes = {
   'manager-outdated': {
     section: 'between',
     check: 'managers',
-    meaning: 'A manager does not start, because the swarm has used a feature of a later release.',
+    meaning: 'A manager does not start, because the other managers have been upgraded without it.',
     remedy: 'Upgrade skep there, or demote it.',
   },
   'manager-unreachable': {

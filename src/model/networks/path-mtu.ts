@@ -1,9 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { count32, type Kind } from '../schema/kinds.js'
 
-/** The swarm's setting for the largest packet between its hosts. Nodes subtract their headers from it. */
-export const pathMtuFeature = { name: '--data-path-mtu', since: '0.5.0' }
-
 /** Every IPv4 host accepts packets of this size (RFC 791). */
 export const pathMtuMin = 576
 /** The largest jumbo frames of common switches. */

@@ -4,7 +4,6 @@ import { errorCodeOf, invalid, kindOf, messageOf, StatusError } from '#base/erro
 import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import type { Check } from '../schema/json-check.js'
 import { NodeState, type Node } from '../node.js'
-import { oldestRelease, runsAtLeast } from '../release.js'
 
 /** How a body or an answer looks on the wire. */
 export interface Form<T> {
@@ -25,8 +24,6 @@ export type Nature = 'query' | 'order' | 'once'
 export interface Question<Body, Answer> {
   /** The name on the wire. */
   readonly kind: string
-  /** The first release whose nodes answer it, if that is later than `oldestRelease`. */
-  readonly since?: string
   readonly nature: Nature
   /** How long to wait in all. The default is `answerWaitMaxMs`, and only an order may have more. */
   readonly timeoutMs?: number
@@ -38,8 +35,8 @@ export interface Question<Body, Answer> {
 export const answerWaitMaxMs = 60_000
 const askAgainMs = 250
 /**
- * How long a node without a session is asked again. Sessions end with elections, new certificates and restarts, and on
- * nodes before 0.6.0 with each new description. A command may wait for a query, and the node's daemon may be stopped.
+ * How long a node without a session is asked again. Sessions end with elections, new certificates and restarts.
+ * A command may wait for a query, and the node's daemon may be stopped.
  */
 const sessionWaitMs: Record<Nature, number> = { query: 4_000, order: 15_000, once: 0 }
 
@@ -60,12 +57,8 @@ export const plainText: Form<string> = {
 
 export const nothing: Form<void> = { encode: () => new Uint8Array(), decode: () => undefined }
 
-/** Whether the node is there, and new enough for the question. */
-export function canAnswer(
-  node: Node | undefined,
-  { since = oldestRelease }: Pick<Question<never, unknown>, 'since'>,
-): node is Node {
-  return node?.status.state === NodeState.ready && runsAtLeast(node, since)
+export function canAnswer(node: Node | undefined): node is Node {
+  return node?.status.state === NodeState.ready
 }
 
 /** Carries a question to a node, and its answer back. */
@@ -78,7 +71,7 @@ export interface AskDeps {
 
 /**
  * Resolves with the node's answer. Rejects with the node's own error, `deadline`, `unavailable` if it has no session,
- * `unsupported` if it is too old, or `invalid` if its answer is malformed.
+ * `unsupported` if it does not know the question, or `invalid` if its answer is malformed.
  */
 export async function ask<Body, Answer>(
   deps: AskDeps,

@@ -8,11 +8,9 @@ import type { DigestComparison, ImageQuery, TagReading } from '../images/followe
 import type { KeepImageRequest } from '../images/pinned-image.js'
 import type { LoginCheck } from '../images/registry-login.js'
 import { portQuery, portReply } from '../monitoring/site.js'
-import { failoverSince } from '../settings/failover-settings.js'
 import type { HeldStackVolume } from '../stacks/project-paths.js'
 import type { BuildLogPart } from '../stacks/source-build.js'
 import type { VolumeRemoval, VolumeRemovalOrder } from '../stacks/stack.js'
-import { composeRuleSince } from '../stacks/stack-defaults.js'
 import type { MaintenanceState } from '../stacks/stack-maintenance.js'
 import { jobOrder, jobReport } from './backup-job-shapes.js'
 import * as copies from './copy-shapes.js'
@@ -81,7 +79,6 @@ export const questions = {
   /** The fences that the node has stored and enforces: see `TaskFence`. */
   fences: once({
     kind: 'fences',
-    since: failoverSince,
     timeoutMs: 10_000,
     body: nothing,
     answer: json(listOf(complete<{ taskId: string; version: number }>({ taskId: text, version: count })), 1024 * 1024),
@@ -122,7 +119,6 @@ export const questions = {
   /** Asks which containers have written many files, or a database, outside their volumes. A plan waits for the answer. */
   ownFiles: once({
     kind: 'own-files',
-    since: composeRuleSince,
     timeoutMs: ownFilesSearchMaxMs + 850,
     body: json(listOf(text)),
     answer: json(

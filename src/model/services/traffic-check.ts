@@ -28,8 +28,6 @@ export interface TrafficCheck {
 /** One run of a check. */
 export type ProbeRequest = Pick<TrafficCheck, 'probe' | 'timeoutMs'>
 
-export const replicaCheckFeature = { name: 'the option replica of a traffic check', since: '0.5.0', isForAgents: true }
-
 /** Two failures and the way to all nodes fit into a second. A command costs a process each time, so it runs less often. */
 const defaults = { intervalMs: 300, commandIntervalMs: 2_000, timeoutMs: 2_000, retries: 2 }
 const lengthMax = 4096

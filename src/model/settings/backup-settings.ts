@@ -1,6 +1,5 @@
 import { invalid } from '#base/errors.js'
 import { stackBackupsSince } from '../backups/stack-backup.js'
-import { momentsSince } from '../backups/stack-moment.js'
 import { scheduleOff } from '../data/backup-labels.js'
 import { explainZone, parseSchedule, zoneOf } from '../jobs/cron.js'
 import { declareSetting } from './setting.js'
@@ -39,7 +38,7 @@ function parsePaths(text: string, label: string, parseValue: typeof parseOff): M
   )
 }
 
-const option = { on: 'service', since: stackBackupsSince, isForAgents: false, isNotInherited: true } as const
+const option = { on: 'service', since: stackBackupsSince, isNotInherited: true } as const
 const scheduleOption = {
   ...option,
   parse: parseBackupSchedule,
@@ -77,9 +76,7 @@ export const backupSettings = {
 
   hourlySnapshots: declareSetting({
     ...option,
-    since: momentsSince,
     // An older leader takes no hourly snapshots anyway.
-    feature: false,
     label: 'skep.snapshot.hourly',
     help: "`off` leaves the service's stack without hourly snapshots; set by `hourly` in the file's `x-snapshot`",
     parse: parseOff,

@@ -7,13 +7,12 @@ import { isOneMember } from '../services/service-cluster.js'
 import { parseStopOnDisconnectMs, stopOnDisconnectLabel } from '../services/stop-on-disconnect.js'
 import {
   parseTrafficCheck,
-  replicaCheckFeature,
   swallowsReplicaOption,
   trafficCheckLabel,
   type TrafficCheck,
 } from '../services/traffic-check.js'
 import { serviceSettings } from './service-settings.js'
-import { declareSetting, valueOf, type SpecFeature } from './setting.js'
+import { declareSetting, valueOf } from './setting.js'
 import { lowerCase, respellDuration } from './spelling.js'
 
 /** The settings in the labels of a service's containers. A change replaces the tasks. */
@@ -21,7 +20,6 @@ export const containerSettings = {
   stopOnDisconnect: declareSetting({
     label: stopOnDisconnectLabel,
     on: 'container',
-    since: '0.2.0',
     help: 'stops a task whose node is [cut off](swarm.md#network-partitions) for this long',
     parse: parseStopOnDisconnectMs,
     respell: respellDuration,
@@ -31,8 +29,6 @@ export const containerSettings = {
       valueName: 'duration',
     },
     isRemovedBy: (text) => parseDuration(text) === 0,
-    feature: { isUsed: (text) => (parseDuration(text) ?? 0) > 0 },
-    isForAgents: true,
     lost: (old, next) =>
       old && !next ? ['stop-on-disconnect, so a task on a node that is cut off keeps running'] : [],
   }),
@@ -40,7 +36,6 @@ export const containerSettings = {
   trafficCheck: declareSetting({
     label: trafficCheckLabel,
     on: 'container',
-    since: '0.4.0',
     help: 'a task gets traffic only while it passes this [check](services.md#traffic-checks)',
     parse: parseTrafficCheck,
     flag: {
@@ -49,9 +44,6 @@ export const containerSettings = {
     },
     composeKey: 'x-traffic-check',
     isRemovedBy: (text) => text === 'none',
-    isForAgents: true,
-    laterFeatures: (labels): SpecFeature[] =>
-      valueOf(containerSettings.trafficCheck, labels)?.replica ? [replicaCheckFeature] : [],
     warn: explainWeakTrafficCheck,
     lost(old, next) {
       if (old && !next) return ['its traffic check, so every running task gets traffic']
@@ -63,8 +55,6 @@ export const containerSettings = {
   vulnerabilityLimit: declareSetting({
     label: vulnerabilityLimitLabel,
     on: 'container',
-    since: '0.1.0',
-    isForAgents: true,
     help: '[blocks images](../advanced/scanning.md#block-vulnerable-images) with vulnerabilities of this severity or higher',
     parse: (text, label) => parseSeverity(text, ` in the label ${label}`),
     respell: lowerCase,

@@ -7,12 +7,9 @@ export const failoverSince = '0.6.0'
 export const failoverSettings = {
   mode: declareSetting({
     on: 'service',
-    since: failoverSince,
-    isForAgents: false,
     label: 'skep.failover',
     help: "`auto` or `manual` [failover](failover.md#x-failover) of the service's volumes; set by the file's `x-failover`",
     parse: (text, label) => parseWord(text, label, 'failover', ['auto', 'manual']),
     respell: lowerCase,
-    feature: { name: 'x-failover' },
   }),
 }

@@ -7,10 +7,7 @@ import { lowerCase, respellDuration, respellSchedules } from './spelling.js'
 /** These labels need the schedule itself, which stands for them as a feature. */
 const option = {
   on: 'service',
-  since: '0.2.0',
   isRemovedBy: (text: string) => text === '',
-  feature: false,
-  isForAgents: false,
   isNotInherited: true,
 } as const
 
@@ -20,8 +17,6 @@ export const scheduleSettings = {
   schedule: declareSetting({
     label: scheduleLabel,
     on: 'service',
-    since: '0.2.0',
-    isForAgents: false,
     help: 'runs a job on a [schedule](services.md#schedules)',
     parse(text) {
       const schedules = splitSchedules(text)

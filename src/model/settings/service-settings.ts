@@ -3,7 +3,7 @@ import { parseBool } from '#base/values.js'
 import { atLargestScale, autoscaleLabel, autoscaleOf, parseAutoscale } from '../services/autoscale.js'
 import { canaryLabel, parseCanary, type CanarySettings } from '../services/canary.js'
 import { clusterLabel, clusterOf, parseCluster } from '../services/service-cluster.js'
-import { httpLabel, httpRoutesOf, parseHttpRoutes, trustedOnlyFeature } from '../http/http-route.js'
+import { httpLabel, parseHttpRoutes } from '../http/http-route.js'
 import { deploysNewImages, followedTagOf, followLabel, parseFollow } from '../images/followed-image.js'
 import { explainZone, zoneOf } from '../jobs/cron.js'
 import { proxyProtocolLabelPrefix, proxyProtocolPorts } from '../networks/network-table.js'
@@ -13,7 +13,6 @@ import {
   parsePrivatePorts,
   portsInLabel,
   privatePortsLabel,
-  privatePortsSince,
 } from '../networks/private-port-label.js'
 import type { ServiceSpec } from '../service.js'
 import { lostRoutes } from './lost-routes.js'
@@ -25,8 +24,6 @@ export const serviceSettings = {
   canary: declareSetting({
     label: canaryLabel,
     on: 'service',
-    since: '0.2.0',
-    isForAgents: true,
     help: 'stops each update at a [canary](services.md#canaries)',
     parse: parseCanary,
     respell: respellPairs('time'),
@@ -47,8 +44,6 @@ export const serviceSettings = {
   rebalance: declareSetting({
     label: 'skep.rebalance',
     on: 'service',
-    since: '0.2.0',
-    isForAgents: false,
     help: "`auto` or `off`: [rebalancing](swarm.md#rebalancing); overrides the swarm's setting",
     parse: (text, label) => parseWord(text, label, 'rebalance mode', ['auto', 'off']),
     flag: {
@@ -56,7 +51,6 @@ export const serviceSettings = {
       help: 'Rebalance tasks to nodes that have fewer ("auto", "off") (default: the swarm-wide setting)',
     },
     composeKey: 'x-rebalance',
-    feature: { name: '--rebalance auto', isUsed: (text) => /^\s*auto\s*$/i.test(text) },
     warn: (mode, spec) =>
       mode === 'auto' && spec.mode.kind !== 'replicated'
         ? 'has no effect, because the tasks of global services and jobs never move: leave it out'
@@ -67,15 +61,11 @@ export const serviceSettings = {
   http: declareSetting({
     label: httpLabel,
     on: 'service',
-    since: '0.2.0',
-    isForAgents: true,
     help: '[HTTP routes](https.md#routes)',
     parse: parseHttpRoutes,
     respell: respellRoutes,
     flag: { name: 'http' },
     composeKey: 'x-http',
-    feature: { name: 'an HTTP route', isUsed: (_, labels) => httpRoutesOf(labels).length > 0 },
-    laterFeatures: (labels) => (httpRoutesOf(labels).some((route) => route.isTrustedOnly) ? [trustedOnlyFeature] : []),
     isNotInherited: true,
     lost: lostRoutes,
   }),
@@ -83,31 +73,23 @@ export const serviceSettings = {
   expectsErrors: declareSetting({
     label: 'skep.http.expect-errors',
     on: 'service',
-    since: '0.4.0',
-    isForAgents: false,
     help: '`true`: failed requests of its routes are no [problem](problems.md), as for a maintenance page',
     parse: parseSwitch,
-    feature: false,
     isNotInherited: true,
   }),
 
   ready: declareSetting({
     label: 'skep.ready',
     on: 'service',
-    since: '0.5.0',
     help: '`port` or `started`: when a task [is ready](../guides/services.md#when-a-task-is-ready)',
     parse: (text, label) => parseWord(text, label, 'readiness', ['port', 'started']),
     // An older node starts the task as it always has, which is better than not at all.
-    feature: false,
-    isForAgents: false,
     isNotInherited: true,
   }),
 
   autoscale: declareSetting({
     label: autoscaleLabel,
     on: 'service',
-    since: '0.2.0',
-    isForAgents: true,
     help: '[autoscaling](services.md#autoscaling), and scale to zero',
     parse: parseAutoscale,
     respell: respellPairs('down-after', 'idle'),
@@ -124,8 +106,6 @@ export const serviceSettings = {
   cluster: declareSetting({
     label: clusterLabel,
     on: 'service',
-    since: '0.4.0',
-    isForAgents: true,
     help: 'its replicas are members of a [cluster](services.md#clusters)',
     parse: parseCluster,
     flag: {
@@ -146,8 +126,6 @@ export const serviceSettings = {
   follow: declareSetting({
     label: followLabel,
     on: 'service',
-    since: '0.4.0',
-    isForAgents: false,
     help: '`deploy` or `report` [new images behind its tag](images.md#following-a-tag), optionally on a schedule',
     parse: parseFollow,
     respell: respellSchedules,
@@ -171,8 +149,6 @@ export const serviceSettings = {
   volumePolicy: declareSetting({
     label: 'skep.volume-policy',
     on: 'service',
-    since: '0.2.0',
-    isForAgents: false,
     help: '`stay` or `fresh`: whether a task [waits for the node](volumes.md#placement) that has its volume or bound directory',
     parse: (text, label) => parseWord(text, label, 'volume policy', ['stay', 'fresh']),
     flag: {
@@ -180,7 +156,6 @@ export const serviceSettings = {
       help: 'Wait for the node that has a local volume, or start anywhere ("stay", "fresh")',
       shownDefault: '"stay"',
     },
-    feature: { name: '--volume-policy stay', isUsed: (text) => /^\s*stay\s*$/i.test(text) },
     lost: (old, next) =>
       old !== 'fresh' && next === 'fresh' ? ['the volume policy stay, so a task may start with an empty volume'] : [],
   }),
@@ -188,8 +163,6 @@ export const serviceSettings = {
   sharesVolumes: declareSetting({
     label: 'skep.shares-volumes',
     on: 'service',
-    since: '0.3.0',
-    isForAgents: false,
     help: '`true`: allows it to [share a volume with a service that it seems to replace](volumes.md#one-writer)',
     parse: parseSwitch,
   }),
@@ -197,8 +170,6 @@ export const serviceSettings = {
   prefer: declareSetting({
     label: 'skep.lb.prefer',
     on: 'service',
-    since: '0.1.0',
-    isForAgents: true,
     help: "`local` prefers tasks on the client's host",
     parse(text, label) {
       if (text === 'local') return text
@@ -215,7 +186,6 @@ export const serviceSettings = {
   startingTasks: declareSetting({
     label: 'skep.dns.starting-tasks',
     on: 'service',
-    since: '0.2.0',
     help: '`true`: [`tasks.NAME`](networks.md#service-discovery) and the name of a `dnsrr` service list tasks before they are healthy',
     parse: parseSwitch,
     flag: {
@@ -223,15 +193,11 @@ export const serviceSettings = {
       help: 'List tasks in tasks.NAME and a dnsrr name before they are healthy',
       sets: 'true',
     },
-    feature: { isUsed: (text) => parseBool(text) === true },
-    isForAgents: true,
   }),
 
   proxyProtocol: declareSetting({
     label: proxyProtocolLabelPrefix,
     on: 'service',
-    since: '0.1.0',
-    isForAgents: true,
     help: '`v2` adds a PROXY protocol header on the [published port](networks.md#published-ports) `*`',
     parse: (text, label) => proxyProtocolPorts({ [label]: text }),
     check: checkProxyProtocolPorts,
@@ -240,12 +206,9 @@ export const serviceSettings = {
   privatePorts: declareSetting({
     label: privatePortsLabel,
     on: 'service',
-    since: privatePortsSince,
     help: 'the addresses and allowed subnets of its [private ports](../guides/networks.md#keep-a-port-private)',
     parse: parsePrivatePorts,
     // Older releases have deployed these ports too, so the tasks keep running. Older managers and nodes keep the ports closed.
-    feature: false,
-    isForAgents: false,
     isNotInherited: true,
     check: checkPrivatePorts,
   }),

@@ -10,8 +10,6 @@ export interface DeclaredLabel {
   /** A name that ends with a dot stands for all labels that begin with it. */
   label: string
   on: Carrier | 'node'
-  /** The first release that has it. */
-  since: string
   /** For the reference, in Markdown. Links start from `docs/reference`. */
   help: string
 }
@@ -24,27 +22,15 @@ export interface Setting<Value = unknown> extends DeclaredLabel {
   on: Carrier
   /** Reads the stored spelling. Throws with the right form. */
   parse(text: string, label: string): Value
-  /** Turns what people type into the stored spelling, which every release from `since` on reads. See `spelling.ts`. */
+  /** Turns what people type into the stored spelling. See `spelling.ts`. */
   respell?(text: string): string
   /** A wrong value gets a warning instead of a refusal, because earlier releases have accepted it. */
   acceptsWrongValue?: true
   flag?: SettingFlag
-  /** A key of services in Compose files. It takes what the flag takes. A command before `since` leaves the label as it is. */
+  /** A key of services in Compose files. It takes what the flag takes. */
   composeKey?: `x-${string}`
   /** Whether this value of the flag or Compose key removes the label. */
   isRemovedBy?(text: string): boolean
-  /**
-   * Older managers would ignore the label, so it is refused until all have `since`. `name` is for that message, by default
-   * the flag. `isUsed` exempts values that older managers treat correctly, and `false` exempts all.
-   */
-  feature?: { name?: string; isUsed?(text: string, labels: Labels): boolean } | false
-  /** The parts of the value that came after `since`. An older command may not remove them. */
-  laterFeatures?(labels: Labels): SpecFeature[]
-  /**
-   * Whether agents act on the label, or on what the leader derives from it, such as a row of a network's table. A task
-   * that uses the feature then runs only on nodes that have `since`.
-   */
-  isForAgents: boolean
   /** The jobs that skep derives from a service, such as that of `pre_start`, do not get the label. */
   isNotInherited?: true
   /** Throws `invalid` if the rest of the spec does not allow the setting. */
@@ -56,19 +42,6 @@ export interface Setting<Value = unknown> extends DeclaredLabel {
    * `labels` are those before the change.
    */
   lost?(old: Value | undefined, next: Value | undefined, labels: Labels): string[]
-}
-
-/** Something that older releases would ignore. */
-export interface Feature {
-  /** As users know it. */
-  name: string
-  since: string
-}
-
-/** A feature of a service's spec. */
-export interface SpecFeature extends Feature {
-  /** See `Setting`. */
-  isForAgents: boolean
 }
 
 /** A flag of `service create` and `service update`. For a volume: of `volume create` and `volume update`, and of `--mount`. */
@@ -86,7 +59,7 @@ export interface SettingFlag {
 /** Infers the type of the value from `parse`. */
 export const declareSetting = <Value>(setting: Setting<Value>): Setting<Value> => setting
 
-/** Undefined without the label, or with a wrong value: managers of older releases stored any text under its name. */
+/** Undefined without the label, or with a wrong value: Docker's clients may put any text on a container or volume. */
 export function valueOf<Value>(setting: Setting<Value>, labels: Labels | undefined): Value | undefined {
   const text = labels?.[setting.label]
   if (text === undefined) return undefined

@@ -3,14 +3,9 @@ import { containerSettings } from './container-settings.js'
 import { failoverSettings } from './failover-settings.js'
 import { scheduleSettings } from './schedule-settings.js'
 import { serviceSettings } from './service-settings.js'
-import type { Carrier, Setting, SpecFeature } from './setting.js'
+import type { Carrier, Setting } from './setting.js'
 import { volumeSettings } from './volume-settings.js'
-import { sharedNamespacesFeature, sharedNamespacesOf } from '../containers/shared-namespaces.js'
 import type { Labels } from '../data/backup-labels.js'
-import type { ServiceSpec as ServiceSpecJson } from '../engine-api/swarm.js'
-import { listShippedMounts, shippingFeature } from '../images/shipped-image.js'
-import { listShippedVolumes, shippedVolumeFeature } from '../images/shipped-volume.js'
-import { isAtLeast, oldestRelease } from '../release.js'
 import type { ServiceSpec } from '../service.js'
 
 export const settings: readonly Setting[] = [
@@ -48,15 +43,6 @@ export function labelSetsOf({ labels, task: { container } }: Pick<ServiceSpec, '
   ]
 }
 
-export function labelSetsOfJson({ Labels: labels, TaskTemplate: task }: ServiceSpecJson): LabelSet[] {
-  const { Labels: containerLabels, Mounts: mounts } = task?.ContainerSpec ?? {}
-  return [
-    { on: 'service', labels: labels ?? {} },
-    { on: 'container', labels: containerLabels ?? {} },
-    ...(mounts ?? []).map(({ VolumeOptions: volume }): LabelSet => ({ on: 'volume', labels: volume?.Labels ?? {} })),
-  ]
-}
-
 /** A setting on the object where it takes effect. */
 export interface SettingUse extends LabelSet {
   setting: Setting
@@ -71,33 +57,6 @@ export function usesIn(sets: readonly LabelSet[]): SettingUse[] {
       return setting?.on === set.on ? [{ ...set, setting, label, text }] : []
     }),
   )
-}
-
-/** The features that these labels use, and `others`, the newest first. */
-export function featuresIn(sets: readonly LabelSet[], others: readonly SpecFeature[] = []): SpecFeature[] {
-  const used = usesIn(sets).flatMap(({ setting, label, text, labels }): SpecFeature[] => {
-    const { feature = {}, flag, since, isForAgents } = setting
-    const later = setting.laterFeatures?.(labels) ?? []
-    if (feature === false || feature.isUsed?.(text, labels) === false) return later
-    const name = feature.name ?? (flag ? `--${flag.name}` : `the label ${label}`)
-    return [{ name, since, isForAgents }, ...later]
-  })
-  const distinct = [...new Map([...used, ...others].map((feature) => [feature.name, feature])).values()]
-  return distinct.sort((a, b) => Number(isAtLeast(b.since, a.since)) - Number(isAtLeast(a.since, b.since)))
-}
-
-/** The features that a spec uses, the newest first. */
-export function featuresOfSpec(spec: Pick<ServiceSpec, 'labels' | 'task'>): SpecFeature[] {
-  return featuresIn(labelSetsOf(spec), [
-    ...(listShippedMounts(spec.task).length > 0 ? [shippingFeature] : []),
-    ...(listShippedVolumes(spec.task).length > 0 ? [shippedVolumeFeature] : []),
-    ...(sharedNamespacesOf(spec).length > 0 ? [sharedNamespacesFeature] : []),
-  ])
-}
-
-/** The newest feature of a spec that some nodes of a swarm may lack, and that the nodes of its tasks need. */
-export function agentFeatureOf(spec: Pick<ServiceSpec, 'labels' | 'task'>): SpecFeature | undefined {
-  return featuresOfSpec(spec).find(({ isForAgents, since }) => isForAgents && !isAtLeast(oldestRelease, since))
 }
 
 /** Whether a job that skep derives from a service gets this label of the service. */

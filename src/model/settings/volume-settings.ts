@@ -1,18 +1,9 @@
 import { parseBackupSchedule } from './backup-settings.js'
 import { declareSetting } from './setting.js'
 import { lowerCase, respellBackupSchedule, respellDuration } from './spelling.js'
-import { stackBackupsSince } from '../backups/stack-backup.js'
 import { explainZone, zoneOf } from '../jobs/cron.js'
 import { checkAutoPromotion } from '../data/auto-promotion.js'
-import {
-  asksForBackups,
-  BackupLabel,
-  hasOwnRepository,
-  maxPauseLabel,
-  parseMaxPauseMs,
-  scheduleOff,
-  type Labels,
-} from '../data/backup-labels.js'
+import { asksForBackups, BackupLabel, maxPauseLabel, parseMaxPauseMs, scheduleOff } from '../data/backup-labels.js'
 import { parseRepository } from '../data/backup-repository.js'
 import { parseCredentialsFile, parseKeep } from '../data/backup-settings.js'
 import {
@@ -27,12 +18,9 @@ import {
 /** They may be wrong while the schedule is off. Otherwise `parseBackupLabels` refuses them together. */
 const backupOption = {
   on: 'volume',
-  since: '0.2.0',
   acceptsWrongValue: true,
-  feature: { name: 'a schedule for backups', isUsed: (_: string, labels: Labels) => asksForBackups(labels) },
-  isForAgents: true,
 } as const
-const copyOption = { on: 'volume', since: '0.2.0', feature: false, isForAgents: false } as const
+const copyOption = { on: 'volume' } as const
 const needsCopy = `has no effect without a standby copy: set ${CopyLabel.copies}=2, or leave it out`
 
 /** The settings in the labels of a volume. */
@@ -43,10 +31,6 @@ export const volumeSettings = {
     help: '[backup schedule](backups.md#schedules)',
     parse: parseBackupSchedule,
     respell: respellBackupSchedule,
-    laterFeatures: (labels) =>
-      asksForBackups(labels) && !hasOwnRepository(labels)
-        ? [{ name: 'a backup schedule without a repository', since: stackBackupsSince, isForAgents: false }]
-        : [],
     warn: (schedule) => explainZone(zoneOf(schedule)),
     lost: (old = scheduleOff, next = scheduleOff) =>
       old !== scheduleOff && next === scheduleOff ? ['the scheduled backups'] : [],
@@ -85,12 +69,9 @@ export const volumeSettings = {
   maxPause: declareSetting({
     label: maxPauseLabel,
     on: 'volume',
-    since: '0.2.0',
-    isForAgents: true,
     help: 'how long a [backup or copy](restores.md#how-a-copy-is-made) may pause containers',
     parse: (text) => parseMaxPauseMs(text),
     acceptsWrongValue: true,
-    feature: false,
   }),
 
   copies: declareSetting({
@@ -103,8 +84,6 @@ export const volumeSettings = {
       help: 'Number of copies: 2 keeps a standby copy on a second node, 1 turns it off',
       valueName: 'int',
     },
-    feature: { name: 'a standby copy', isUsed: (_, labels) => copyEveryMsOf(labels) !== undefined },
-    isForAgents: true,
     lost: (old, next) => (old === 2 && next !== 2 ? ['the standby copy'] : []),
   }),
 

@@ -6560,9 +6560,6 @@ export namespace skep {
             /** Cluster isBesideDocker. */
             isBesideDocker?: (boolean|null);
 
-            /** Cluster managerReleaseFeature. */
-            managerReleaseFeature?: (string|null);
-
             /** Cluster backups. */
             backups?: (skep.v1.BackupSetup.$Properties|null);
 
@@ -6645,9 +6642,6 @@ export namespace skep {
 
                 /** Cluster isBesideDocker */
                 isBesideDocker?: (boolean|null);
-
-                /** Cluster managerReleaseFeature */
-                managerReleaseFeature?: (string|null);
 
                 /** Cluster backups */
                 backups?: (skep.v1.BackupSetup.$Properties|null);

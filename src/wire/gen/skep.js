@@ -9899,7 +9899,6 @@ export const skep = $root.skep = (() => {
             Cluster.prototype.rebalanceRequest = null;
             Cluster.prototype.apiCa = null;
             Cluster.prototype.isBesideDocker = null;
-            Cluster.prototype.managerReleaseFeature = null;
             Cluster.prototype.backups = null;
             Cluster.prototype.recovery = null;
 
@@ -9914,12 +9913,6 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Cluster.prototype, "_isBesideDocker", {
                 get: $util.oneOfGetter($oneOfFields = ["isBesideDocker"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
-
-            // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(Cluster.prototype, "_managerReleaseFeature", {
-                get: $util.oneOfGetter($oneOfFields = ["managerReleaseFeature"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -9969,8 +9962,6 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ApiCa.encode(message.apiCa, writer.uint32(114).fork(), _depth + 1).ldelim();
                 if (message.isBesideDocker != null)
                     writer.uint32(120).bool(message.isBesideDocker);
-                if (message.managerReleaseFeature != null)
-                    writer.uint32(130).string(message.managerReleaseFeature);
                 if (message.recovery != null)
                     $root.skep.v1.SwarmRecovery.encode(message.recovery, writer.uint32(146).fork(), _depth + 1).ldelim();
                 if (message.backups != null)
@@ -10144,13 +10135,6 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.isBesideDocker = reader.bool();
                             message._isBesideDocker = "isBesideDocker";
-                            continue;
-                        }
-                    case 16: {
-                            if (wireType !== 2)
-                                break;
-                            message.managerReleaseFeature = reader.stringVerify();
-                            message._managerReleaseFeature = "managerReleaseFeature";
                             continue;
                         }
                     case 20: {

@@ -35,6 +35,7 @@ import type { Volume } from '#model/engine-api/volume.js'
 import type { NetworkRows } from '#model/networks/network-table.js'
 import type { ServiceTrace, TraceRequest } from '#model/networks/service-trace.js'
 import { systemClock } from '#sys/system-clock.js'
+import { currentRelease } from '#model/release.js'
 import { FakeContainers, FakeExec } from './fake-containers.js'
 import { FakeControl } from './fake-control.js'
 import { FakePlugins } from './fake-plugins.js'
@@ -411,6 +412,7 @@ export class FakeSwarm implements SwarmBackend {
   async info() {
     return this.localInfo()
   }
+  explainOlderManagers = (): string | undefined => undefined
   localInfo() {
     const [first] = this.theControl.nodes.keys()
     return {
@@ -695,7 +697,7 @@ export class FakeDaemon implements AsyncDisposable {
       routes: apiRoutes(deps),
       logger: nullLogger,
       clock: deps.clock,
-      productVersion: '0.1.0',
+      productVersion: currentRelease,
       ...(reviewer && { reviewer }),
     })
     await server.listen({ kind: 'unix', path: socketPath, fd: listenOnUnixSocket(socketPath, { mode: 0o600 }) })

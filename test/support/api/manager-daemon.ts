@@ -4,6 +4,7 @@ import { watchSwarm } from '#daemon/backends/swarm-watch.js'
 import { planDrainedTasks } from '#manager/data/moves/drained-tasks.js'
 import { describeNodeMembers } from '#manager/data/moves/member-warnings.js'
 import { checkDrainMoves } from '#manager/data/moves/node-checks.js'
+import { explainOlderManagers } from '#manager/store/releases.js'
 import type { Control } from '#model/control.js'
 import type { AskNode } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -66,6 +67,7 @@ export async function serveManager(
   deps.swarm.planDrainedTasks = (nodeId) => planDrainedTasks(store.view(), nodeId)
   deps.swarm.checkDrainMoves = (moves, signal) =>
     checkDrainMoves({ askNode: reached.askNode, clock: systemClock }, store.view(), moves, signal)
+  deps.swarm.explainOlderManagers = () => explainOlderManagers(store.view())
   deps.swarm.describeNodeMembers = (nodeId) => describeNodeMembers(store.view(), nodeId)
   // In real time, because the reader is a client that cannot move the manual clock.
   deps.swarm.watch = (signal) => watchSwarm({ store, hasLeader: () => true, clock: systemClock }, signal)

@@ -16,6 +16,7 @@ import { eventually } from '#test/support/eventually.js'
 import { FakeDaemon, fakeDeps } from '#test/support/api/fake-backends.js'
 import { issueCertificate } from '#test/support/http/issue-certificate.js'
 import { PluginServer } from '#test/support/engine/plugin-server.js'
+import { currentRelease } from '#model/release.js'
 
 describe('authorization plugins', () => {
   let plugin: PluginServer
@@ -280,7 +281,7 @@ describe('authorization plugins', () => {
       routes: apiRoutes(fakeDeps()),
       logger: nullLogger,
       clock: systemClock,
-      productVersion: '0.1.0',
+      productVersion: currentRelease,
       reviewer: authorization,
       grpc: async (connection) => void grpc.emit('connection', connection),
     })

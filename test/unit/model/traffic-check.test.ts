@@ -2,7 +2,6 @@ import { strict as assert } from 'node:assert'
 import { isPublicLabel } from '#api/access/filters/values.js'
 import { serviceSpec } from '#model/service.js'
 import { parseTrafficCheck, writeTest } from '#model/services/traffic-check.js'
-import { featuresIn } from '#model/settings/settings.js'
 import { settingWarnings } from '#model/settings/warnings.js'
 
 describe('the label of a traffic check', () => {
@@ -38,13 +37,6 @@ describe('the label of a traffic check', () => {
       const { probe, replica } = parseTrafficCheck(`primary,replica-test=${texts[0]},test=${texts[1]}`)
       assert.deepEqual([probe, replica], Array(2).fill({ kind: 'command', test }))
     }
-  })
-
-  it('needs newer managers and agents only for the check for replicas', () => {
-    const newestOf = (text: string) => featuresIn([{ on: 'container', labels: { 'skep.traffic-check': text } }])[0]
-    assert.equal(newestOf('tcp=1,primary')?.since, '0.4.0')
-    const { since, isForAgents } = newestOf('tcp=1,primary,replica-tcp=2') ?? {}
-    assert.deepEqual([since, isForAgents], ['0.5.0', true])
   })
 
   it('is refused with the right form', () => {

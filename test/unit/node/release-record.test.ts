@@ -5,19 +5,19 @@ import { join } from 'node:path'
 import { nullLogger as log } from '#base/log.js'
 import type { Stopped } from '#manager/raft/node-types.js'
 import { ManagerTooOldError } from '#manager/store/release-guard.js'
-import { recordOldestRelease, useRelease } from '#manager/store/releases.js'
+import { endWayBack } from '#manager/store/releases.js'
 import { readSnapshot } from '#manager/store/snapshot.js'
 import { storeChangeCodec, wireChangeCodec } from '#manager/store/wire-codec.js'
 import { MemoryStore } from '#manager/store/memory-store.js'
 import type { Cluster } from '#model/cluster.js'
 import { currentRelease, oldestRelease } from '#model/release.js'
-import { checkRecordedRelease, recordReleaseMin } from '#node/release-record.js'
+import { checkRecordedRelease, followReleaseMin } from '#node/release-record.js'
 import { systemClock } from '#sys/system-clock.js'
 import { cluster } from '#test/support/cluster/objects.js'
 import { eventually } from '#test/support/eventually.js'
 
-const later = { managerReleaseMin: '0.99.0', managerReleaseFeature: 'time travel' }
-const refusal = /runs skep \S+ but the swarm needs 0\.99\.0 .* used time travel\. .*Install skep 0\.99\.0 or later$/
+const later = { managerReleaseMin: '0.99.0' }
+const refusal = /runs skep \S+ but the swarm needs 0\.99\.0 .*Install skep 0\.99\.0 or later$/
 
 /** A store that commits at once, and its log. */
 async function storeWith(record: Partial<Cluster>): Promise<{ store: MemoryStore; entries: Uint8Array[] }> {
@@ -48,12 +48,21 @@ describe('a manager that is too old for its swarm', () => {
     assert.throws(() => wireChangeCodec.decode(storeChangeCodec.encode(change)), refusal)
   })
 
+  it('reads past the guard with which earlier releases end a change of the cluster', async () => {
+    const change = storeChangeCodec.decode((await storeWith({})).entries[0]!)
+    change.actions.push({ action: 'remove', table: 'that needs skep 0.5.0 or later' as never, id: '' })
+    assert.deepEqual(
+      wireChangeCodec.decode(storeChangeCodec.encode(change)).actions.map(({ table }) => table),
+      ['cluster'],
+    )
+  })
+
   it('is not started again once it has met such an entry', async () => {
     const { store } = await storeWith({})
     await checkRecordedRelease(disk)
-    const failure = new ManagerTooOldError({ release: '0.99.0', feature: 'time travel' })
+    const failure = new ManagerTooOldError('0.99.0')
     const stopped = Promise.resolve<Stopped>({ reason: 'failed', failure })
-    await recordReleaseMin({ store, raft: { stopped } }, { disk, log }, AbortSignal.abort())
+    await followReleaseMin({ store, raft: { stopped } }, { disk, log }, AbortSignal.abort())
     await assert.rejects(checkRecordedRelease(disk), refusal)
   })
 
@@ -61,13 +70,12 @@ describe('a manager that is too old for its swarm', () => {
     const { store } = await storeWith({})
     const ended = new AbortController()
     const raft = { stopped: Promise.resolve<Stopped>({ reason: 'stopped' }) }
-    const recording = recordReleaseMin({ store, raft }, { disk, log }, ended.signal)
+    const recording = followReleaseMin({ store, raft }, { disk, log }, ended.signal)
     const waitFor = (text: string): Promise<boolean> =>
       eventually(text, () => readFileSync(join(disk.raftFolder, 'release-min'), 'utf8') === text)
-    await store.update(recordOldestRelease)
-    await waitFor(`${oldestRelease}\nskep ${currentRelease}\n`)
-    await store.update((tx) => useRelease(tx, currentRelease, 'a maintenance page'))
-    await waitFor(`${currentRelease}\na maintenance page\n`)
+    await waitFor(`${oldestRelease}\n\n`)
+    await store.update(endWayBack)
+    await waitFor(`${currentRelease}\n\n`)
     ended.abort()
     await recording
     await checkRecordedRelease(disk)

@@ -752,7 +752,6 @@ export const anyCluster = record<Cluster>({
   isBesideDocker: flag,
   fipsEnabled: flag,
   managerReleaseMin: text,
-  managerReleaseFeature: text,
   apiCa: record<NonNullable<Cluster['apiCa']>>({ certPem: text, keyPem: text }),
   scheduleHold: record<NonNullable<Cluster['scheduleHold']>>({ isHeld: flag, changedAtMs: timeMs }),
   backups: record<NonNullable<Cluster['backups']>>({

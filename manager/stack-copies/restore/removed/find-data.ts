@@ -37,7 +37,7 @@ export async function findData(deps: ChangeDeps, snapshot: StackSnapshot): Promi
   for (const { nodeId, nodeName: host, names } of parts) {
     const node = tx.get('node', nodeId)
     const state = node ? 'is down' : 'has left the swarm'
-    if (!canAnswer(node, {})) found.errors.push(`${host} has ${names.join(', ')}, but ${state}`)
+    if (!canAnswer(node)) found.errors.push(`${host} has ${names.join(', ')}, but ${state}`)
   }
   const search = async (node: Node): Promise<void> => {
     const needed = parts.flatMap(({ nodeId, names }) => (nodeId === node.id ? names : []))
@@ -56,7 +56,7 @@ export async function findData(deps: ChangeDeps, snapshot: StackSnapshot): Promi
   }
   const turns = new Semaphore(askedAtOnce)
   using limit = new TimeLimit(deps.clock, searchMaxMs, () => unavailable('the nodes are slow to answer: try again'))
-  const ready = tx.list('node').filter((node) => canAnswer(node, {}))
+  const ready = tx.list('node').filter((node) => canAnswer(node))
   // Each node that waits for its turn listens.
   setMaxListeners(0, limit.signal)
   await Promise.all(ready.map((node) => turns.run(() => search(node), limit.signal)))
@@ -112,7 +112,7 @@ async function listRemoved(
   node: Node,
 ): Promise<Record<'withStack' | 'earlier', Map<string, RemovedVolume[]>>> {
   const askedAtMs = deps.clock.nowMs()
-  const all = canAnswer(node, questions.removedVolumes) ? await ask(deps, node.id, questions.removedVolumes, stack) : []
+  const all = canAnswer(node) ? await ask(deps, node.id, questions.removedVolumes, stack) : []
   // The node has measured the ages at some time between the question and the answer.
   const own = all.filter(({ ageMs }) => askedAtMs - ageMs >= (removal?.sinceMs ?? Infinity))
   const withStack = own.filter(({ ageMs }) => deps.clock.nowMs() - ageMs >= description.timeMs)
@@ -125,7 +125,7 @@ async function isOfStack(deps: ChangeDeps, stack: string, node: Node, volume: st
 }
 
 async function listMissingPaths(deps: ChangeDeps, node: Node, paths: string[]): Promise<string[]> {
-  if (paths.length === 0 || !canAnswer(node, questions.pathStates)) return []
+  if (paths.length === 0 || !canAnswer(node)) return []
   const states = await ask(deps, node.id, questions.pathStates, paths)
   return paths.flatMap((path, at) => (states[at] === 'missing' ? `${path} on ${nodeName(node)} is gone` : []))
 }

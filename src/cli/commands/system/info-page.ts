@@ -124,13 +124,13 @@ function clusterLines(swarm: SwarmInfo, cluster: ClusterInfo): string[] {
     EncryptionConfig: encryption,
   } = cluster.Spec ?? {}
   const mtu = cluster.Spec?.Skep?.DataPathMTU
-  const { Release: oldest, Feature: feature } = swarm.Skep?.OldestRelease ?? {}
+  const oldest = swarm.Skep?.OldestRelease?.Release
   const snapshots = raft?.KeepOldSnapshots
   return [
     `  ClusterID: ${cluster.ID ?? ''}`,
     `  Managers: ${swarm.Managers ?? 0}`,
     `  Nodes: ${swarm.Nodes ?? 0}`,
-    ...(oldest ? [`  Can Go Back To: ${oldest}${feature ? ` (the swarm has used ${feature})` : ''}`] : []),
+    ...(oldest ? [`  Can Go Back To: ${oldest}`] : []),
     `  Default Address Pool: ${(cluster.DefaultAddrPool ?? []).map((pool) => `${pool}  `).join('')}`,
     `  SubnetSize: ${cluster.SubnetSize ?? 0}`,
     `  Data Path Port: ${cluster.DataPathPort ?? 0}`,

@@ -25,7 +25,7 @@ export class FakeDaemon implements AsyncDisposable {
     readonly host: string,
   ) {}
 
-  static async start(answers: Answers): Promise<FakeDaemon> {
+  static async start(answers: Answers, headers: Record<string, string> = {}): Promise<FakeDaemon> {
     const folder = mkdtempSync(join(tmpdir(), 'skep-cli-'))
     const path = join(folder, 'sock')
     const server = createServer((request, response) => {
@@ -43,6 +43,7 @@ export class FakeDaemon implements AsyncDisposable {
         response.writeHead(missing ? 404 : answer === null ? 204 : 200, {
           'Content-Type': 'application/json',
           'Api-Version': '1.55',
+          ...headers,
         })
         const failure = { message: answer instanceof Error ? answer.message : `no answer to ${key}` }
         response.end(answer === null ? undefined : JSON.stringify(missing ? failure : answer))

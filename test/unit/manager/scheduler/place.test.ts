@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
 import { seededRng } from '#base/rng.js'
-import { containerSpec, newestContainerField } from '#model/containers/container-spec.js'
+import { containerSpec } from '#model/containers/container-spec.js'
 import type { Node } from '#model/node.js'
 import type { GenericResource } from '#model/services/resources.js'
 import type { TaskSpec } from '#model/service.js'
@@ -215,7 +215,6 @@ describe('placement', () => {
       resources: { reservations: { nanoCpus: 0, memoryBytes: 0, generic } },
     })
     const placed = (nodes: NodeInfo[], spec: Partial<TaskSpec>, count = 1, serviceId = 's') => {
-      for (const { node } of nodes) node.description!.containerFieldMax = newestContainerField
       const decisions = run(tasks(count, spec, { serviceId: serviceId as Task['serviceId'] }), nodes)
       return decisions.map((one) => one.nodeId ?? failureMessage(one.why))
     }
@@ -385,19 +384,6 @@ describe('placement', () => {
         if (left) assert.ok(nodes.every((node) => !new Pipeline(left.task, defaultFilters).accepts(node)))
       }),
     )
-  })
-
-  it('leaves out nodes of older releases, which would ignore a setting of the container', () => {
-    const container = { ...containerSpec.zero(), image: 'x', securityOptions: ['no-new-privileges'] }
-    const old = info('old')
-    const current = info('new')
-    current.node.description = { ...current.node.description!, containerFieldMax: newestContainerField }
-    assert.deepEqual(tally(run(tasks(2, { container }), [old, current])), { new: 2 })
-    assert.equal(
-      reasonOf(run(tasks(1, { container }), [old])),
-      'no suitable node (1 node with an older skepd, which does not know SecurityOpt: upgrade old)',
-    )
-    assert.deepEqual(tally(run(tasks(1, { container: { ...container, securityOptions: [] } }), [old])), { old: 1 })
   })
 
   it('frees the resources of removed tasks', () => {
