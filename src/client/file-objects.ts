@@ -28,18 +28,12 @@ export class FileObjectsClient<Item, Spec extends { Name?: string }> {
   }
 
   /**
-   * Not in Docker's API: changes the content too, and updates the services that use it, except those named. Returns the id
-   * that the name has then, which is the same if the content is.
+   * Not in Docker's API: changes the content too, and updates the services that use it. Returns the id that
+   * the name has then, which is the same if the content is.
    */
-  async change(
-    id: string,
-    version: number,
-    spec: Spec,
-    exceptServices: readonly string[] = [],
-    options?: { dropsOld?: boolean },
-  ): Promise<string> {
+  async change(id: string, version: number, spec: Spec, options?: { dropsOld?: boolean }): Promise<string> {
     const path = `/skep/v1${this.at(id)}/content`
-    const body = { Spec: spec, ExceptServices: exceptServices, ...(options?.dropsOld && { DropOld: true }) }
+    const body = { Spec: spec, ...(options?.dropsOld && { DropOld: true }) }
     return (await this.client.json<{ ID: string }>('POST', path, { query: { version }, body })).ID
   }
 

@@ -78,6 +78,7 @@ export const sharedPhrases: readonly string[] = [
   // Docker, BuildKit and runc
   ...['does not have a leader', 'layer already exists', 'load build definition', 'no such container', 'not found in'],
   ...['pulling fs layer', 'unable to start container process'],
+  ...['due to failure or early termination of task', 'no suitable node'],
   // restic and grype
   ...['does not exist', 'file does not exist', 'found in the', 'repository is already locked', 'unable to remove'],
   // strerror(3) and V8

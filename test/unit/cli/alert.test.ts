@@ -41,22 +41,14 @@ describe('skep alert', () => {
     assert.doesNotMatch(JSON.stringify(await connect({ host: daemon.host }).alerts.list()), /secret/)
   })
 
-  it('shows the period of a heartbeat, and keeps no heartbeat whose period an older manager has dropped', async () => {
+  it('shows the period of a heartbeat', async () => {
     await run('add --heartbeat --every 10m beat https://beat.test')
     assert.match((await run('ls')).stdout, /^beat +heartbeat \(10m\) /m)
-    const add = swarm.control.addAlertChannel.bind(swarm.control)
-    swarm.control.addAlertChannel = ({ periodMs: _, ...known }) => add(known)
-    assert.match((await run('add --heartbeat --every 1h old https://beat.test')).stderr, /needs skep 0.4.0/)
-    assert.equal((await run('ls -q')).stdout, 'beat\nops\n')
   })
 
-  it('shows the stacks whose deployments a channel gets, and keeps no channel whose stacks were dropped', async () => {
+  it('shows the stacks whose deployments a channel gets', async () => {
     await run('add --deployments shop --deployments pr-* team https://chat.test')
     assert.match((await run('ls')).stdout, /^team +webhook \(deployments of shop, pr-\*\) /m)
-    const add = swarm.control.addAlertChannel.bind(swarm.control)
-    swarm.control.addAlertChannel = ({ deployments: _, ...known }) => add(known)
-    assert.match((await run('add --deployments shop old https://chat.test')).stderr, /needs skep 0.5.0/)
-    assert.equal((await run('ls -q')).stdout, 'ops\nteam\n')
   })
 
   it('shows silences until they are ended or expire', async () => {

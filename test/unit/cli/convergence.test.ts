@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { PassThrough } from 'node:stream'
 import { drawnBar, ProgressLines } from '#cli/progress/lines.js'
+import type { FailureJson } from '#model/monitoring/failure-json.js'
 import { bufferedText } from '../../support/buffered-text.js'
 import { ManualClock } from '../../support/clocks/manual-clock.js'
 import { FakeDaemon } from './support/fake-daemon.js'
@@ -16,6 +17,8 @@ interface Step {
   /** The service has no previous spec. */
   isNew?: boolean
   stopWait?: { Message: string; Members: string[] }
+  /** Docker's engine sends none. */
+  failure?: FailureJson
 }
 
 /** It has a terminal, so its log has no frames. */
@@ -28,7 +31,13 @@ const failedTask = {
   Status: { State: 'failed', Err: 'task: non-zero exit (1)', ContainerStatus: { ContainerID: 'c1' } },
 }
 const hookError = `post_start hook "migrate" exited with 1: ${'step\n'.repeat(150)}no database`
-const hookTask = { ...failedTask, ID: 'hook', Status: { State: 'failed', Err: hookError } }
+const hookFailure = { Kind: 'error', Detail: 'post_start hook "migrate" exited with 1' } as const
+const hookTask = {
+  ...failedTask,
+  ID: 'hook',
+  Status: { State: 'failed', Err: hookError },
+  Skep: { Failure: { ...hookFailure, Output: hookError } },
+}
 const failedStep = { state: 'failed', desired: 'shutdown', err: 'task: non-zero exit (1)' }
 const because = `due to failure or early termination of task ${failedTask.ID}`
 
@@ -50,7 +59,7 @@ function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition
     'GET /tasks/hook': hookTask,
     'GET /services/svc1': () => {
       inspected++
-      const { update, stopWait, isNew } = step()
+      const { update, stopWait, isNew, failure } = step()
       return {
         ID: 'svc1',
         Spec: {
@@ -63,6 +72,7 @@ function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition
         ...(update && { UpdateStatus: update }),
         ...(!isNew && { PreviousSpec: { Name: 'web' } }),
         ...(stopWait && { Skep: { StopWait: stopWait } }),
+        ...(failure && { Skep: { UpdateFailure: failure } }),
       }
     },
     'GET /tasks': () =>
@@ -209,8 +219,10 @@ describe('convergence of a service on a daemon that gives no verdicts', function
   })
 
   it('shows what a health check has printed apart from the sentence', async () => {
-    const Message = `update paused ${because}: unhealthy container: old schema`
-    const { stderr } = await follow(replicated(1), [{ tasks: [], update: { State: 'paused', Message } }])
+    const Cause = { Kind: 'unhealthy', TaskID: failedTask.ID, Output: 'old schema' } as const
+    const { stderr } = await follow(replicated(1), [
+      { tasks: [], update: { State: 'paused' }, failure: { Kind: 'update-paused', Cause } },
+    ])
     assert.deepEqual(stderr.split('\n').slice(0, 3), [
       'The update of web is paused. web.1 on node1 failed its health check.',
       'The output of its health check:',
@@ -219,8 +231,10 @@ describe('convergence of a service on a daemon that gives no verdicts', function
   })
 
   it('shows the whole output of a hook, of which the message has only the start', async () => {
-    const Message = `update paused due to failure or early termination of task hook: ${hookError.slice(0, 299)}…`
-    const { stderr } = await follow(replicated(1), [{ tasks: [], update: { State: 'paused', Message } }])
+    const Cause = { ...hookFailure, TaskID: 'hook', Output: `${hookError.slice(0, 299)}…` }
+    const { stderr } = await follow(replicated(1), [
+      { tasks: [], update: { State: 'paused' }, failure: { Kind: 'update-paused', Cause } },
+    ])
     assert.ok(stderr.includes(`The whole error:\n${hookError.replaceAll(/^/gm, '  ')}\n`), stderr)
   })
 
@@ -331,7 +345,11 @@ describe('convergence of a service on a daemon that gives no verdicts', function
   it('shows a rollback and its result', async () => {
     const started = { State: 'rollback_started', Message: `update rolled back ${because}: no image` }
     const { lines } = await follow(replicated(1), [
-      { tasks: ['preparing'], update: started },
+      {
+        tasks: ['preparing'],
+        update: started,
+        failure: { Kind: 'rolled-back', Cause: { Kind: 'error', Detail: 'no image' } },
+      },
       { tasks: ['running'], update: { State: 'rollback_completed', Message: 'rollback completed' } },
     ])
     assert.ok(lines.includes('rollback: A new task failed. No image.'))

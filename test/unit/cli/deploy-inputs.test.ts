@@ -20,15 +20,13 @@ describe('the inputs that a stack remembers', function () {
   let root: string
   let daemon: ManagerDaemon
   let api: EngineApi
-  let Version: string
 
   beforeEach(async () => {
     root = realpathSync(mkdtempSync(join(tmpdir(), 'skep-inputs-')))
     daemon = await startManagerDaemon(1)
     api = new EngineApi(new Client({ host: daemon.host }))
     const version = await daemon.backends.system.version()
-    Version = version.Version ?? ''
-    daemon.backends.system.version = async () => ({ ...version, Platform: { Name: 'skep' }, Version })
+    daemon.backends.system.version = async () => ({ ...version, Platform: { Name: 'skep' } })
     daemon.backends.images.distribution = async () => ({
       Descriptor: { mediaType: '', digest: `sha256:${'1'.repeat(64)}`, size: 1 },
       Platforms: [],
@@ -76,7 +74,7 @@ describe('the inputs that a stack remembers', function () {
   const envOf = (name = 'shop_web'): string | undefined =>
     view().byName('service', name)?.spec.task.container?.env.join(' ')
   const production = 'KEY=key PASSWORD=long'
-  /** As a manager of 0.5.0 leaves the record. */
+  /** Leaves a stack that remembers no inputs. */
   const forgetInputs = (): Promise<void> =>
     daemon.manager.store.update((tx) => {
       const { inputs: _, ...stack } = tx.get('stack', 'shop') ?? assert.fail('no stack')
@@ -184,11 +182,6 @@ describe('the inputs that a stack remembers', function () {
       assert.match(await run('deploy'), /.env.prod is missing/)
       assert.equal(envOf(), 'KEY=prod PASSWORD=admin')
     })
-
-    it('have to be named each time for a manager of 0.5.0, which the plan says', async () => {
-      Version = '0.5.0'
-      assert.match(await run('deploy --env-file .env.prod'), /0\.5\.0 does not remember files and profiles/)
-    })
   })
 
   describe('values', () => {
@@ -275,7 +268,7 @@ describe('the inputs that a stack remembers', function () {
     })
 
     const losses: Record<string, () => Promise<unknown>> = {
-      'that 0.5.0 has deployed': forgetInputs,
+      'that remembers no inputs': forgetInputs,
       'that a client has deployed without its inputs': async () => {
         const Services = [(await api.services.inspect('shop_web')).Spec ?? {}]
         await api.plans.apply({ Stack: 'shop', Services, File: {} })
@@ -349,7 +342,7 @@ describe('the inputs that a stack remembers', function () {
       assert.match(await run('deploy shop'), /Nothing has changed/)
     })
 
-    it('stays in a stack of 0.5.0 that has had it, and is asked about if it came later', async () => {
+    it('stays in a stack without remembered inputs that has had it, and is asked about if it came later', async () => {
       await ignoreOverride()
       await run('deploy')
       await forgetInputs()

@@ -27,21 +27,18 @@ describe('skep deploy', () => {
     return join(root, directory, 'compose.yml')
   }
 
-  for (const [Name, Version, refusal] of [
-    ['Docker Engine - Community', '29.1.0', /is not skep, but Docker Engine - Community 29\.1\.0/],
-    ['skep', '0.4.0', /needs skep 0\.5\.0 .* runs 0\.4\.0/],
-  ] as const)
-    it(`asks ${Name} ${Version} for nothing but its version`, async () => {
-      await using daemon = await FakeDaemon.start({ 'GET /version': { Platform: { Name }, Version } })
-      const file = writeProject('app', { services: { web: { build: '.' } } })
-      const { code, stderr } = await runLine(['deploy', '-y', '-f', file], { host: daemon.host })
-      assert.equal(code, 1)
-      assert.match(stderr, refusal)
-      assert.deepEqual(
-        daemon.calls.map(({ path }) => path),
-        ['/version'],
-      )
-    })
+  it("asks Docker's engine for nothing but its version", async () => {
+    const version = { Platform: { Name: 'Docker Engine - Community' }, Version: '29.1.0' }
+    await using daemon = await FakeDaemon.start({ 'GET /version': version })
+    const file = writeProject('app', { services: { web: { build: '.' } } })
+    const { code, stderr } = await runLine(['deploy', '-y', '-f', file], { host: daemon.host })
+    assert.equal(code, 1)
+    assert.match(stderr, /is not skep, but Docker Engine - Community 29\.1\.0/)
+    assert.deepEqual(
+      daemon.calls.map(({ path }) => path),
+      ['/version'],
+    )
+  })
 
   describe('with a manager', () => {
     const digest = (letter: string): string => `sha256:${letter.repeat(64)}`
@@ -52,7 +49,7 @@ describe('skep deploy', () => {
       daemon = await startManagerDaemon(1)
       newest = digest('1')
       const version = await daemon.backends.system.version()
-      daemon.backends.system.version = async () => ({ ...version, Platform: { Name: 'skep' }, Version: '0.5.0' })
+      daemon.backends.system.version = async () => ({ ...version, Platform: { Name: 'skep' } })
       daemon.backends.images.distribution = async () => ({
         Descriptor: { mediaType: '', digest: newest, size: 1 },
         Platforms: [{ architecture: 'amd64', os: 'linux' }],

@@ -9,7 +9,6 @@ describe('the exit code of image scan', () => {
   const cases: [what: string, flags: string, scan: Partial<ImageScan>, code: number][] = [
     ['an image without vulnerabilities', '--fail-on high', {}, 0],
     ['an unchecked image', '--fail-on high', gap, 1],
-    ['an unchecked image of a daemon of 0.1.0', '--fail-on high', { Uncovered: 1 }, 1],
     ['an unchecked image that is allowed', '--fail-on high --allow-unchecked', gap, 0],
     ['an unchecked image without --fail-on', '--fixed', gap, 0],
     ['a vulnerability beside a gap', '--fail-on high', { ...gap, Vulnerabilities: [{ ...high, Severity: 'high' }] }, 2],

@@ -2,7 +2,6 @@ import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { createServer as createTcpServer, type AddressInfo, type Server } from 'node:net'
-import { invalid } from '#base/errors.js'
 import { planAnonymousReturn } from '#cli/migrate/anonymous-return.js'
 import { findAnonymous, nameAnonymous } from '#cli/migrate/anonymous-volumes.js'
 import { withCarriedMounts } from '#cli/migrate/carried-mounts.js'
@@ -171,9 +170,8 @@ describe('the anonymous volumes of a moving service', () => {
     }
   })
 
-  async function planReturn(skep: Survey, places: Place[], stored: object, isOld = false) {
-    const run = ({ Kind }: { Kind: string }): Promise<object> =>
-      Kind === 'probe' && isOld ? Promise.reject(invalid('unknown step')) : Promise.resolve({ Volumes: [{}] })
+  async function planReturn(skep: Survey, places: Place[], stored: object) {
+    const run = (): Promise<object> => Promise.resolve({ Volumes: [{}] })
     const hosts = ['n1', 'n2'].map((id) => ({ id, name: id, dockerNode: { Spec: { Availability: 'active' } }, run }))
     const returning = {
       services: [declared],
@@ -195,12 +193,6 @@ describe('the anonymous volumes of a moving service', () => {
     const copy = { Service: 'db', Slot: 1, Host: 'n1', Path: '/data', Side: 'docker', From: first, Name }
     const { volumes } = await planReturn(skep, places, { Phase: 'starting-in-skep', Anonymous: [copy] })
     assert.deepEqual([volumes, places], [[{ ...copy, Side: 'skep', From: Name }], [place(1, 'n1')]])
-  })
-
-  it('stop a return if they have files that an older node cannot copy', async () => {
-    const { volumes, faults } = await planReturn(surveyOf([1, 'n1', first]), [place(1, 'n1')], {}, true)
-    assert.deepEqual(volumes, [])
-    assert.match(faults.join(), /db has files at \/data on n1 .* too old.*--skip-anonymous-volumes/)
   })
 })
 

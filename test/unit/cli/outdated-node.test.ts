@@ -14,6 +14,7 @@ describe('a node that the leader refuses for its release', () => {
           ID: 'n2',
           Description: { Hostname: 'h2', Engine: { EngineVersion: '0.4.0' } },
           Status: { State, Message: refusalMessage('0.4.0') },
+          Skep: { Cause: 'outdated' },
         },
       ],
     })

@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
-import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine, type LineOptions } from './support/run-line.js'
 
 const file = (web: string, more = ''): string => `
@@ -220,11 +219,5 @@ networks: {small: {ipam: {config: [{subnet: 10.9.0.0/29}]}}}
     } finally {
       rmSync(folder, { recursive: true })
     }
-  })
-
-  it('is refused with a sentence by a daemon that makes none', async () => {
-    await using old = await FakeDaemon.start({ 'GET /services/web': { ID: 's', Spec: { Name: 'web' } } })
-    const { code, stderr } = await runLine('service update --plan web', { host: old.host })
-    assert.deepEqual([code, /this daemon makes no plans/.test(stderr)], [1, true])
   })
 })

@@ -6,7 +6,7 @@ import {
   pendingPortsLabel,
   privatePortsLabel,
 } from '#model/networks/private-port-label.js'
-import { FakeDaemon } from './support/fake-daemon.js'
+import { deploymentAnswers, FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 
 const stored = {
@@ -30,23 +30,18 @@ const stored = {
 /** What a command sends: the numbers of the spec's ports, and the label of the private ones. */
 async function send(line: string, { stdin = '', leader = '0.5.0' } = {}) {
   await using daemon = await FakeDaemon.start({
+    ...deploymentAnswers,
     'GET /version': { Version: '0.5.0', Platform: { Name: 'skep' } },
     'GET /nodes': [{ ManagerStatus: { Leader: true }, Description: { Engine: { EngineVersion: leader } } }],
     'GET /services': line.startsWith('stack') ? [] : [stored],
     'GET /services/db': stored,
     'GET /tasks': [],
-    'GET /networks': [],
-    'GET /secrets': [],
-    'GET /configs': [],
-    'GET /info': { Swarm: { NodeID: 'n', ControlAvailable: true } },
-    'POST /networks/create': { Id: 'net' },
     'POST /services/create': { ID: 's' },
     'POST /services/id/update': {},
   })
   const result = await runLine(line, { host: daemon.host, stdin })
-  const spec = daemon.calls.find(({ path }) => /\/services\/.*(create|update)/.test(path))?.body as
-    | ServiceSpec
-    | undefined
+  const spec = (daemon.changes?.Services?.[0] ??
+    daemon.calls.find(({ path }) => /\/services\/.*(create|update)/.test(path))?.body) as ServiceSpec | undefined
   const open = spec?.EndpointSpec?.Ports?.map(({ PublishedPort }) => PublishedPort) ?? []
   assert.equal(spec?.Labels?.[privatePortsLabel], undefined)
   return { ...result, labels: Object.keys(spec?.Labels ?? {}), sent: spec && [open, spec.Labels?.[pendingPortsLabel]] }

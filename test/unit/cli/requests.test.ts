@@ -1,5 +1,5 @@
 import { repositoryRoot } from '../../lab/lab-paths.js'
-import { FakeDaemon, type RecordedCall } from './support/fake-daemon.js'
+import { deploymentAnswers, FakeDaemon, type RecordedCall } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 import { describeTranscript } from './support/transcript.js'
 
@@ -46,6 +46,7 @@ describe('the requests of', () => {
   const container = 'c1'
   const done = null
   const answers = {
+    ...deploymentAnswers,
     'POST /containers/create': { Id: container },
     'GET /containers/c1/json': { Id: container, State: { Running: true } },
     'POST /containers/c1/start': done,
@@ -74,8 +75,6 @@ describe('the requests of', () => {
     'GET /networks/front': { Id: 'netid-front' },
     'GET /networks/netid-front': { Id: 'netid-front' },
     'GET /networks/back': { Id: 'netid-back' },
-    'GET /networks': [],
-    'GET /services': [],
     'DELETE /images/a': [],
     'GET /secrets': [{ ID: 'sec1', Spec: { Name: 'tls' } }],
     'GET /configs': [{ ID: 'con1', Spec: { Name: 'nginx' } }],
@@ -90,7 +89,6 @@ describe('the requests of', () => {
     'GET /swarm': { Version: { Index: 3 }, Spec: {}, JoinTokens: { Worker: 'W', Manager: 'M' } },
     'GET /swarm/unlockkey': { UnlockKey: 'K' },
     'GET /info': { Swarm: { NodeID: 'node1', ControlAvailable: true } },
-    'GET /version': { Version: '0.2.0' },
     'GET /nodes/n1': {
       ID: 'n1',
       Version: { Index: 4 },
@@ -108,7 +106,9 @@ describe('the requests of', () => {
       stdin: 'secret text',
     })
     const calls = daemon.calls
-      .filter(({ method, path }) => method !== 'GET' && !path.endsWith('/start') && !path.startsWith('/skep/v1/'))
+      .filter(
+        ({ method, path }) => method !== 'GET' && !path.endsWith('/start') && !/^\/skep\/v1\/(?!apply)/.test(path),
+      )
       .map(callText)
     return code === 0 ? calls.join('\n').replaceAll(repositoryRoot, '<project>') : `exit ${code}\n${stderr.trimEnd()}`
   })
@@ -119,7 +119,8 @@ function callText({ method, path, query, body }: RecordedCall): string {
     .filter(([, value]) => value !== '0')
     .map(([key, value]) => `${key}=${value}`)
     .join('&')
-  const shown = withoutZeros(body)
+  // A deployment names the commit of this repository.
+  const shown = withoutZeros(path === '/skep/v1/apply' ? { ...(body as object), Commit: '', Subject: '' } : body)
   return `${method} ${path}${search === '' ? '' : `?${search}`}${shown === undefined ? '' : `\n${JSON.stringify(shown, undefined, 1)}`}`
 }
 

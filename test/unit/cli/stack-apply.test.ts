@@ -70,9 +70,6 @@ describe('a deployment that the managers apply', () => {
       await work()
     }
   }
-  const asOldLeader = async (method: string): Promise<void> => {
-    if (method === 'apply') throw new StatusError('unsupported', 'the server does not implement the method')
-  }
 
   it('is known to be refused as a whole by the code of the error, whatever its words', async () => {
     before = async (method) => {
@@ -339,43 +336,28 @@ describe('a deployment that the managers apply', () => {
     }
   })
 
-  it('prints the same as one that is sent object by object to an older daemon', async () => {
-    const transcript = async (): Promise<string[]> => {
-      const lines: string[] = []
-      const job = '  job: {image: "j:1", deploy: {mode: replicated-job}}'
-      for (const text of [file(1, job), file(1, job), file(2), 'services: {c: {image: "x:2"}}']) {
-        const { code, stdout, stderr } = await deploy(text, '--prune')
-        lines.push(`${code}`, stdout.replaceAll(/\(id: \w+\)/g, '(id)'), stderr.split('\n').sort().join('\n'))
-        await settle()
-      }
-      await run('stack rm shop')
+  it('prints what it has done to each object, and that a job runs again', async () => {
+    const job = '  job: {image: "j:1", deploy: {mode: replicated-job}}'
+    let printed = ''
+    for (const text of [file(1, job), file(1, job), file(2)]) {
+      printed += (await deploy(text, '--prune')).stdout
       await settle()
-      return lines
     }
-    const whole = await transcript()
-    assert.ok(!requests.includes('POST /services/create'))
-    before = asOldLeader
-    assert.deepEqual(await transcript(), whole)
-    assert.ok(requests.includes('POST /services/create'))
-    assert.match(whole.join(), /Service shop_c is unchanged\nUpdating service shop_job .*Updating config shop_site\n/s)
+    assert.match(printed, /Service shop_c is unchanged\nUpdating service shop_job .*Updating config shop_site\n/s)
   })
 
-  it('holds to the id of a plan with an older daemon too', async () => {
-    before = asOldLeader
-    const id = /^Plan (\w+):/m.exec((await deploy(file(1), '--resolve-image never --plan')).stdout)?.[1] ?? ''
-    assert.equal((await deploy(file(2), `--resolve-image never --if-plan ${id}`)).code, 1)
-    assert.equal((await deploy(file(1), `--resolve-image never --if-plan ${id}`)).code, 0)
-    assert.deepEqual(images(), ['x:1', 'x:1', 'x:1'])
+  it('changes nothing if an authorization plugin denies it', async () => {
+    deniedPath = '/skep/v1/apply'
+    const { code, stderr } = await deploy(file(1))
+    assert.deepEqual([code, view().count('secret'), view().count('service')], [1, 0, 0])
+    assert.match(stderr, /denied by plugin/)
   })
 
-  it('goes back to the requests that an authorization plugin knows', async () => {
+  it('looks each image up by itself if an authorization plugin denies the request for all', async () => {
     daemon.backends.images.add('x:1')
-    for (deniedPath of ['/skep/v1/apply', '/skep/v1/distribution']) {
-      assert.equal((await deploy(file(1), '')).code, 0)
-      assert.match(String(images()), /^(x:1@sha256:\w+,?){3}$/)
-      await run('stack rm shop')
-      await settle()
-    }
+    deniedPath = '/skep/v1/distribution'
+    assert.equal((await deploy(file(1), '')).code, 0)
+    assert.match(String(images()), /^(x:1@sha256:\w+,?){3}$/)
   })
 
   it('finds the Compose file of the directory, and names any other', async () => {

@@ -326,8 +326,7 @@ secrets: {key: {environment: KEY}}\nconfigs: {site: {content: text}}`
   })
 
   it('are given to a stack that begins to follow, until it ends that', async () => {
-    const { stderr } = await tryRun('stack follow --detach late https://git.example.com/shop.git')
-    assert.doesNotMatch(stderr, /without the defaults/)
+    await tryRun('stack follow --detach late https://git.example.com/shop.git')
     assert.equal(hasDefaults(view(), 'late'), true)
     await run('stack unfollow late')
     assert.equal(hasDefaults(view(), 'late'), false)

@@ -6,7 +6,6 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { TaskState } from '#model/task-state.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
-import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine, type LineOptions } from './support/run-line.js'
 
 const file = (version: number, more = ''): string => `
@@ -182,19 +181,5 @@ services:
       assert.deepEqual([code, stdout], [1, ''], line)
       assert.match(stderr, message)
     }
-  })
-
-  it('say what to do about an older daemon, and send it no rollback', async () => {
-    const missing = new Error('page not found')
-    await using old = await FakeDaemon.start({
-      'GET /skep/v1/stacks/shop': missing,
-      'GET /skep/v1/stacks/shop/revisions/1': missing,
-    })
-    for (const line of ['history shop', 'history shop 1', 'rollback shop', 'rollback --plan shop']) {
-      const { code, stderr } = await run(`stack ${line}`, { host: old.host })
-      assert.equal(code, 1)
-      assert.match(stderr, /keeps no history of stacks: upgrade the managers/)
-    }
-    assert.ok(old.calls.every(({ method }) => method === 'GET'))
   })
 })

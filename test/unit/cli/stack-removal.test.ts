@@ -1,5 +1,4 @@
 import { strict as assert } from 'node:assert'
-import { StatusError } from '#base/errors.js'
 import type { Control } from '#model/control.js'
 import { TaskState } from '#model/task-state.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
@@ -19,18 +18,13 @@ describe('a stack', () => {
   let daemon: ManagerDaemon
   let before: (method: string) => Promise<unknown> = async () => undefined
 
-  /** Such a leader gets the objects of a deployment one by one. */
-  let isDaemonOld = false
-
   beforeEach(async () => {
-    isDaemonOld = false
     before = async () => undefined
     const around = (control: Control): Control =>
       new Proxy(control, {
         get:
           (target, name) =>
           async (...given: unknown[]) => {
-            if (isDaemonOld && name === 'apply') throw new StatusError('unsupported', 'no such method')
             await before(String(name))
             return Reflect.apply(Reflect.get(target, name) as () => unknown, target, given)
           },
@@ -48,46 +42,6 @@ describe('a stack', () => {
       .map(({ spec }) => spec.name)
       .sort()
   }
-  const whole = ['shop_db', 'shop_default', 'shop_front', 'shop_key', 'shop_site', 'shop_web']
-
-  it('is removed whole, whenever that happens during its deployment to an older daemon', async () => {
-    isDaemonOld = true
-    for (const again of [false, true]) {
-      for (let at = 1; ; at++) {
-        if (again) assert.equal((await run(deploy, file)).code, 0)
-        let writes = 0
-        let removed = ''
-        before = async (method) => {
-          if (!/^(create|update)/.test(method) || ++writes !== at) return
-          removed = (await run('stack rm shop')).stderr
-        }
-        const { code, stderr } = await run(deploy, file)
-        before = async () => undefined
-        const late = writes < at
-        const first = !again && at === 1
-        const place = `removed before write ${at}${again ? ' of the second deployment' : ''}: ${removed}${stderr}`
-        assert.deepEqual(await names(), late || first ? whole : [], place)
-        assert.equal(code, late || first ? 0 : 1, place)
-        if (!late && !first) assert.match(stderr, /the stack shop was removed while it was deployed/, place)
-        await run('stack rm shop')
-        if (late) break
-      }
-    }
-  }).timeout(60_000)
-
-  it('is removed whole by a command that runs at the same time as its deployment to an older daemon', async () => {
-    isDaemonOld = true
-    for (let at = 2; at <= whole.length; at++) {
-      let writes = 0
-      let removal: ReturnType<typeof run> | undefined
-      before = async (method) => {
-        if (method.startsWith('create') && ++writes === at) removal = run('stack rm shop')
-      }
-      const { stderr } = await run(deploy, file)
-      before = async () => undefined
-      assert.deepEqual([(await removal)?.code, await names()], [0, []], `at write ${at}: ${stderr}`)
-    }
-  }).timeout(60_000)
 
   it('is gone with its tasks when its removal was waited for', async () => {
     const { manager } = daemon
@@ -121,31 +75,6 @@ describe('a stack', () => {
     const removed = await run('stack rm shop')
     assert.equal(removed.code, 0, removed.stderr)
     assert.deepEqual(await names(), ['shop_site'])
-  })
-
-  it('says what a failed deployment to an older daemon did, and goes on from there', async () => {
-    isDaemonOld = true
-    // With `gone`, the daemon answers nothing any more.
-    for (const gone of [false, true]) {
-      let failed = false
-      let ended = false
-      before = async (method) => {
-        failed ||= method === 'createService' && !ended && (await names()).includes('shop_db')
-        if (failed && (gone || method === 'createService')) throw new Error('the disk is full')
-      }
-      const { code, stderr } = await run(deploy, file)
-      assert.equal(code, 1)
-      assert.match(
-        stderr,
-        /^Done: .*service shop_db\nNot done: service shop_web\nDeploy the stack again to continue\.$/m,
-      )
-      failed = false
-      ended = true
-      const { stdout } = await run(deploy, file)
-      assert.deepEqual(stdout.match(/^Creating .*$/gm), ['Creating service shop_web'])
-      assert.deepEqual(await names(), whole)
-      await run('stack rm shop')
-    }
   })
 
   it('changes nothing if somebody else has its names', async () => {

@@ -1,34 +1,15 @@
 import { strict as assert } from 'node:assert'
-import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { FakeDaemon } from './support/fake-daemon.js'
+import { deploymentAnswers, FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 
 /** Deploys a file. Returns the services and networks that were asked for, and the warnings. */
 async function deploy(file: string, stack = 'st') {
-  await using daemon = await FakeDaemon.start({
-    'GET /services': [],
-    'GET /networks': [],
-    'GET /secrets': [],
-    'GET /configs': [],
-    'GET /info': { Swarm: { NodeID: 'n', ControlAvailable: true } },
-    'POST /networks/create': { Id: 'net' },
-    'POST /services/create': { ID: 's' },
-  })
+  await using daemon = await FakeDaemon.start(deploymentAnswers)
   const { code, stderr } = await runLine(`stack deploy --resolve-image never -c - ${stack}`, {
     host: daemon.host,
     stdin: file,
   })
-  const bodies = (path: string) => daemon.calls.filter((call) => call.path === path).map(({ body }) => body)
-  return {
-    code,
-    stderr,
-    services: bodies('/services/create') as ServiceSpec[],
-    networks: bodies('/networks/create') as {
-      Driver?: string
-      Options?: object
-      IPAM?: { Config?: { AuxiliaryAddresses?: object }[] }
-    }[],
-  }
+  return { code, stderr, services: daemon.changes?.Services ?? [], networks: daemon.changes?.Networks ?? [] }
 }
 
 describe('a service of a stack', () => {

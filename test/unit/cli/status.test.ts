@@ -142,11 +142,4 @@ describe('skep status', () => {
       assert.deepEqual([code, JSON.parse(stdout)], [wanted, answer])
     }
   })
-
-  it('says what to use with an older daemon', async () => {
-    await using daemon = await FakeDaemon.start({ 'GET /skep/v1/status': new Error('page not found') })
-    const { code, stderr } = await runLine('status', { host: daemon.host })
-    assert.equal(code, 1)
-    assert.match(stderr, /upgrade it to 0\.5\.0 or later\. Until then, use "skep doctor"/)
-  })
 })

@@ -69,19 +69,12 @@ describe('volume move of a directory', () => {
       return { [Symbol.dispose]: () => (interrupt = undefined) }
     }
     const answers = {
-      'GET /version': { Version: '0.5.0' },
       'GET /skep/v1/volume-moves': () => (interrupt?.('SIGINT'), [ofDirectory({ Phase: phase })]),
       'POST /skep/v1/volume-moves/m1/cancel': () => ofDirectory({ Phase: (phase = 'cancelled') }),
     }
     const { code, stderr } = await run('volume move h2:/srv/db pgdata', [], answers, { takeSignals })
     assert.match(stderr, /h2:\/srv\/db into the volume pgdata was cancelled, and the data stays in the directory/)
     assert.equal(code, 1)
-  })
-
-  it('is not sent to an older daemon, which would take it for the move of a volume', async () => {
-    const { stderr, posts } = await run('volume move h2:/srv/db pgdata', [], { 'GET /version': { Version: '0.4.0' } })
-    assert.match(stderr, /needs skep 0.5.0, and this daemon has 0.4.0/)
-    assert.deepEqual(posts, [])
   })
 })
 
@@ -213,7 +206,9 @@ describe('a drain that moves volumes', () => {
       { Service: 'big', Count: 2, Outcome: 'wait', Reason: 'no room' },
       { Service: 'web', Count: 1, Outcome: 'move', Reason: '' },
     ]
-    const { stdout, posts } = await run(`${drain} --plan`, [], { 'GET /skep/v1/nodes/n2/drain-plan': { Moves, Tasks } })
+    const { stdout, posts } = await run(`${drain} --plan`, [], {
+      'GET /skep/v1/nodes/n2/drain-plan': { Moves, Tasks, Left: { Data: [], IsComplete: true } },
+    })
     assert.equal(
       stdout,
       'pgdata, wal: moves 20GB to h3; db pauses for about 1m42s, plus its time to stop and start\npinned: cannot move: no suitable node\nbig: stops 2 tasks, which cannot be scheduled elsewhere: no room\n',

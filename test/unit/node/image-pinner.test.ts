@@ -186,7 +186,7 @@ describe('pinning the image of a service', () => {
     await put('n1', b)
     await write('n1', anew)
     await write('n1', {}, { isRollback: true })
-    await put('n1', b, ['web:1.skep-plan'])
+    await put('n1', b, ['web:other'])
     task = { forceUpdate: 1 }
     const { ids, said } = await write('n1')
     assert.deepEqual(ids, [a])

@@ -139,7 +139,7 @@ function updateVerb(kind: Kind) {
       const code = await reviewOnRequest(context, kind === 'secret' ? { Secrets: [next] } : { Configs: [next] }, flags)
       if (code !== undefined) return code
       const before = new Map((await context.api.services.list()).map((service) => [service.ID, service]))
-      const now = await client.change(id, version?.Index ?? 0, next, [], { dropsOld })
+      const now = await client.change(id, version?.Index ?? 0, next, { dropsOld })
       context.stdout.write(`${ref}\n`)
       if (dropsOld) context.stderr.write(`No rollback brings earlier content of ${kind} ${ref} back\n`)
       else if (now === id) {

@@ -2,6 +2,7 @@ import { createServer, type Server } from 'node:http'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { Changes } from '#client/plans.js'
 
 export interface RecordedCall {
   method: string
@@ -15,7 +16,21 @@ export interface RecordedCall {
  */
 export type Answers = Readonly<Record<string, unknown>>
 
-/** An Engine API that answers from a table and records the requests. Anything else is a 404. */
+/** What `stack deploy` needs for a new stack. */
+export const deploymentAnswers: Answers = {
+  'GET /containers/json': [],
+  'GET /services': [],
+  'GET /networks': [],
+  'GET /secrets': [],
+  'GET /configs': [],
+  'GET /info': { Swarm: { NodeID: 'n', ControlAvailable: true } },
+  'POST /skep/v1/apply': { Changes: [] },
+}
+
+/**
+ * An Engine API that answers from a table and records the requests. Anything else is a 404, for skep's own routes with
+ * the words of Docker's engine.
+ */
 export class FakeDaemon implements AsyncDisposable {
   readonly calls: RecordedCall[] = []
 
@@ -45,13 +60,19 @@ export class FakeDaemon implements AsyncDisposable {
           'Api-Version': '1.55',
           ...headers,
         })
-        const failure = { message: answer instanceof Error ? answer.message : `no answer to ${key}` }
+        const unknown = place.startsWith('/skep/') ? 'page not found' : `no answer to ${key}`
+        const failure = { message: answer instanceof Error ? answer.message : unknown }
         response.end(answer === null ? undefined : JSON.stringify(missing ? failure : answer))
       })
     })
     await new Promise<void>((resolve) => server.listen(path, resolve))
     const daemon = new FakeDaemon(server, folder, `unix://${path}`)
     return daemon
+  }
+
+  /** What a deployment has sent. */
+  get changes(): Changes | undefined {
+    return this.calls.find(({ path }) => path === '/skep/v1/apply')?.body as Changes | undefined
   }
 
   private record(method: string, path: string, query: URLSearchParams, text: string): void {

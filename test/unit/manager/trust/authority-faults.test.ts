@@ -141,8 +141,8 @@ describe('the end of a CA', function () {
     await swarm.setRoot({ ...given, certPem: renewed })
     const external = '--external-ca protocol=cfssl,url=https://ca.test/sign'
     const readRoots = (): string[] => swarm.cluster().spec.ca.externalCas.map(({ caCertPem }) => caCertPem)
-    assert.match((await swarm.skep(`swarm update ${external},cacert=/nowhere.pem`)).stderr, /^WARNING: cacert= /)
-    assert.deepEqual(readRoots(), [''])
+    assert.match((await swarm.skep(`swarm update ${external},cacert=/nowhere.pem`)).stderr, /^unable to read .nowhere/)
+    assert.deepEqual(readRoots(), [])
     await swarm.skep(`swarm update ${external},cacert=${swarm.write('renewed.pem', renewed)}`)
     assert.deepEqual(readRoots(), [renewed])
     const two = swarm.write('two.pem', given.certPem + next.certPem)
