@@ -41,7 +41,7 @@ import {
 } from './task-engine.js'
 import type { TrafficDeps } from './traffic-checks.js'
 import { failsHealthCheck } from './unhealthy.js'
-import { boundAddressOf, publishedPortsOf } from '#model/networks/port-access.js'
+import { boundAddressOf } from '#model/networks/port-access.js'
 import { stopGraceMsOf } from '#model/services/stop.js'
 
 /** Shared by all containers of tasks. */
@@ -543,7 +543,7 @@ async function ignoreErrors(kinds: readonly string[], work: Promise<void>): Prom
 function publishedPorts(task: Task, container: ContainerInspectResponse): PortConfig[] {
   const bound = container.NetworkSettings?.Ports ?? {}
   const used = new Map<string, number>()
-  const ports = publishedPortsOf(task.endpoint)
+  const ports = task.endpoint?.ports ?? []
   const named = new Set(ports.map(({ access }) => boundAddressOf(access)))
   return ports
     .filter((port) => port.publishMode === 'host')

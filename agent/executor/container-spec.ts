@@ -1,4 +1,3 @@
-import { isAddress } from '#model/networks/address-text.js'
 import { parseCdiDeviceName } from '#model/containers/cdi-device-name.js'
 import {
   blockLimits as blockLimitsKind,
@@ -32,7 +31,6 @@ import { TaskError } from './controller.js'
 import type { AttachmentPlan } from './network-attachment.js'
 import { assignedHostname } from './replica-hostname.js'
 import { fillIn, taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
-import { publishedPortsOf } from '#model/networks/port-access.js'
 
 /** The body of a container's creation. */
 export type ContainerRequest = ContainerConfig & { HostConfig: HostConfig; NetworkingConfig: NetworkingConfig }
@@ -149,7 +147,7 @@ function hostConfig(
     GroupAdd: spec.groups,
     ExtraHosts: extraHosts(spec.hosts),
     ...(spec.dns && {
-      Dns: spec.dns.nameservers.filter(isAddress),
+      Dns: spec.dns.nameservers,
       DnsSearch: spec.dns.search,
       DnsOptions: spec.dns.options,
     }),
@@ -342,13 +340,13 @@ function extraHosts(lines: readonly string[]): string[] {
 }
 
 function exposedPorts(task: Task): Record<string, Record<string, unknown>> {
-  return Object.fromEntries(publishedPortsOf(task.endpoint).map((port) => [`${port.targetPort}/${port.protocol}`, {}]))
+  return Object.fromEntries((task.endpoint?.ports ?? []).map((port) => [`${port.targetPort}/${port.protocol}`, {}]))
 }
 
 /** Ports published in host mode. The node chooses a number for port 0. */
 function hostPorts(task: Task): PortMap {
   const map: PortMap = {}
-  for (const port of publishedPortsOf(task.endpoint)) {
+  for (const port of task.endpoint?.ports ?? []) {
     if (port.publishMode !== 'host') continue
     const key = `${port.targetPort}/${port.protocol}`
     const { access } = port

@@ -1,5 +1,4 @@
 import { claimsOfPort, type PortHolders } from '#model/hosts/port-holder.js'
-import { publishedPortsOf } from '#model/networks/port-access.js'
 import type { Task } from '#model/task.js'
 import { TaskError, TemporaryError } from './controller.js'
 
@@ -10,7 +9,7 @@ import { TaskError, TemporaryError } from './controller.js'
  */
 export function requireUnkeptPorts(task: Task, holders: PortHolders | undefined): void {
   // Each claim is made, so that the holders of all are remembered.
-  const held = publishedPortsOf(task.endpoint).flatMap(({ publishMode, protocol, publishedPort: port, access }) => {
+  const held = (task.endpoint?.ports ?? []).flatMap(({ publishMode, protocol, publishedPort: port, access }) => {
     if (publishMode !== 'host' || port === 0) return []
     const claims = access?.address ? [{ protocol, address: access.address, port }] : claimsOfPort(protocol, port)
     return claims.map((claim) => ({

@@ -115,34 +115,24 @@ export class LeaseBook {
 
   /**
    * Asks again for all that the network has, as Docker Swarm does after each election: the plugin of this host may not
-   * know of it. A plugin that does may refuse. `used` are the addresses in use. They and the network's subnets are
-   * entered here if they are missing, because managers of older releases do not keep the leases.
+   * know of it. A plugin that does may refuse.
    */
-  async replay(network: Network, used: Iterable<string>): Promise<void> {
+  async replay(network: Network): Promise<void> {
     const configs = askedIpam(network)?.configs ?? []
-    const pools = this.leases.pools.length > 0 ? this.leases.pools : await this.poolsOf(network)
     const confirmed: LeasedPool[] = []
-    for (const pool of pools) {
+    for (const pool of this.leases.pools) {
       const { addressSpace, subnet } = pool
       const range = configs.find((one) => one.subnet === subnet)?.range ?? ''
       const request = { addressSpace, subnet, range, options: this.options, family: parseSubnet(subnet).family }
-      const given = await unlessRefused(this.live.requestPool(request), pool.id === '')
+      const given = await unlessRefused(this.live.requestPool(request))
       if (given && given.subnet !== subnet) await this.live.releasePool(given.id)
       confirmed.push(given?.subnet === subnet ? { ...pool, id: given.id } : pool)
     }
-    const listed = new Set(addressesIn(this.leases.addresses))
-    const missing = [...used].filter((address) => !listed.has(address))
-    await this.write(({ addresses }) => ({ pools: confirmed, addresses: missing.reduce(withAddress, addresses) }))
-    for (const address of [...listed, ...missing]) {
+    await this.write(({ addresses }) => ({ pools: confirmed, addresses }))
+    for (const address of addressesIn(this.leases.addresses)) {
       const pool = this.poolOf(address)
       if (pool) await unlessRefused(this.request(pool, address, address === pool.gateway))
     }
-  }
-
-  private async poolsOf({ ipam }: Network): Promise<LeasedPool[]> {
-    if (!ipam) return []
-    const addressSpace = await this.live.addressSpace('Global')
-    return ipam.configs.map(({ subnet, gateway }) => ({ id: '', addressSpace, subnet, gateway, refused: false }))
   }
 
   /** The plugin, as long as this manager may speak for the swarm. */
@@ -215,11 +205,11 @@ function isHostAddress(subnet: string, address: string): boolean {
   return value !== block.base && (block.family === 6 || value !== lastAddress(block))
 }
 
-async function unlessRefused<T>(call: Promise<T>, isNeeded = false): Promise<T | undefined> {
+async function unlessRefused<T>(call: Promise<T>): Promise<T | undefined> {
   try {
     return await call
   } catch (thrown) {
-    if (isNeeded || !isRefusal(thrown)) throw thrown
+    if (!isRefusal(thrown)) throw thrown
     return undefined
   }
 }

@@ -135,7 +135,7 @@ export class LeaseKeeper implements Disposable {
     const found = await this.deps.store.update((tx) => this.survey(tx))
     if (!found) return
     const { network, used, isEnding } = found
-    if (this.needsReplay) await book.replay(network, used)
+    if (this.needsReplay) await book.replay(network)
     this.needsReplay = false
     if (!isEnding && !isReady(network)) {
       while (await borrowNextPart(network.spec, book, this.deps.isTaken));

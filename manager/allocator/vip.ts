@@ -30,7 +30,7 @@ export function publishesIngress(spec: EndpointSpec): boolean {
   return spec.ports.some((port) => port.publishMode === PublishMode.ingress)
 }
 
-/** The networks that a task joins, as its spec names them. Older clients name them in the service. */
+/** The networks that a task joins, as its spec names them. Clients of Docker's API before 1.25 name them in the service. */
 export function attachmentConfigs(
   task: TaskSpec,
   service: Pick<Service, 'spec'> | undefined,

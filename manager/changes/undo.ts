@@ -2,7 +2,6 @@ import { conflict, kindOf, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Actor } from '#model/access/actor.js'
 import { UpdateState } from '#model/service.js'
-import { workedOf } from '#model/services/worked.js'
 import { emptyChangeRequest, type ChangePlan, type ChangeRequest } from '#model/stacks/change-plan.js'
 import type { ChangeDeps } from '../control/deps.js'
 import { isSameRevision, membersOf } from '../stacks/rules/members.js'
@@ -50,7 +49,7 @@ export class Undo {
     const specs: ChangeRequest['services'] = []
     for (const service of membersOf(deps.store.view(), stack, 'service')) {
       if (service.updateStatus?.state !== UpdateState.paused) continue
-      if (target === undefined && !workedOf(service).previous) continue
+      if (target === undefined && !service.worked.previous) continue
       if ((await this.plan(rollbackOf([service.spec]))).obstacles.length === 0) specs.push(service.spec)
     }
     const whyOnlyThese = `${why} So only services whose own update has failed were rolled back.`

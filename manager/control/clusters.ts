@@ -32,10 +32,8 @@ export class ClusterControl {
 
   async update(version: number, given: ClusterSpec, rotate: TokenRotation, actor?: Actor): Promise<Cluster> {
     const before = this.get()
-    // An older client sends a spec back without the fields that it does not know.
-    const { cleanup = before.spec.cleanup } = given
-    const { dataPathMtu = before.spec.dataPathMtu, ...others } = given
-    const spec: ClusterSpec = { ...others, ...(cleanup && { cleanup }), ...(dataPathMtu ? { dataPathMtu } : {}) }
+    const { dataPathMtu, ...others } = given
+    const spec: ClusterSpec = dataPathMtu ? given : others
     validateCluster(before.spec, spec)
     // Creating keys takes time, so the transaction begins afterwards.
     const rootCa = await nextRootCa(before, spec, this.deps.clock.nowMs())

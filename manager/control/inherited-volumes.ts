@@ -8,7 +8,6 @@ import { slotCountOf } from '#model/data/local-volumes.js'
 import { cleanPath } from '#model/data/task-data.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { oldestRelease, runsAtLeast } from '#model/release.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { isAnonymousName, labelsOfInherited, projectLabel } from '#model/stacks/takeover.js'
@@ -32,8 +31,7 @@ export async function withInheritedVolumes(deps: ChangeDeps, specs: readonly Ser
     const found: Inherited[] = []
     for (const { volume, serviceName, nodeId, nodeName } of left) {
       const node = serviceName === spec.name && !hasMount(spec, volume) ? view.get('node', nodeId) : undefined
-      // An outdated node cannot be asked, and has never replaced a project.
-      if (!node || !runsAtLeast(node, oldestRelease)) continue
+      if (!node) continue
       const target = await ask(deps, nodeId, questions.inheritedPath, { volume, stack }).catch((thrown: unknown) => {
         throw unavailable(
           `${spec.name} has kept data in the volume ${volume} on ${nodeName}, which does not answer. Bring that node back, or remove it from the swarm`,

@@ -1,4 +1,3 @@
-import { toSentPorts } from '#model/networks/port-access.js'
 import { tasksEqualStable } from '#model/schema/equality.js'
 import type { Config, Secret } from '#model/secret.js'
 import type { Task } from '#model/task.js'
@@ -89,7 +88,7 @@ export class AssignmentSet {
     const news = !known || !tasksEqualStable(known, task) || task.status.state <= TaskState.assigned
     if (task.status.state > TaskState.running) this.release(task)
     else if (!known) this.acquire(tx, task)
-    if (news) this.pending.set(task.id, { action: 'update', assignment: { task: withSentPorts(task) } })
+    if (news) this.pending.set(task.id, { action: 'update', assignment: { task } })
   }
 
   private noteVolume(tx: ReadTx, volume: Volume, removed: boolean): void {
@@ -128,12 +127,6 @@ export class AssignmentSet {
       this.pending.set(id, { action: 'remove', assignment: emptyFile(table, id) })
     }
   }
-}
-
-function withSentPorts(task: Task): Task {
-  const { endpoint } = task
-  const sent = endpoint && toSentPorts(endpoint.ports)
-  return endpoint && sent?.whole ? { ...task, endpoint: { ...endpoint, ...sent } } : task
 }
 
 function filesOf({ spec }: Task): [FileTable, string][] {

@@ -3,7 +3,7 @@ import { ask, nothing, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { Session, Sessions } from './sessions.js'
 
-/** The daemon that has a node's session shows that it still runs by any answer to this. Every release gives one. */
+/** The daemon that has a node's session shows that it still runs by any answer to this. */
 const signOfLife = { ...questions.clock, answer: nothing, timeoutMs: 5_000 }
 /** For this long, a daemon that has just started gives way to one that was in the swarm before it. */
 const yieldAfterStartMs = 60_000

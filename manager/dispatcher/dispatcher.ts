@@ -7,7 +7,6 @@ import type { Rng } from '#base/rng.js'
 import type { Subscription } from '#base/watch-queue.js'
 import type { Node } from '#model/node.js'
 import { isUnreachable, type ProbeHost } from '#model/hosts/unreachable-host.js'
-import { questions } from '#model/questions/questions.js'
 import { isOutdated } from '#model/release.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import type {
@@ -42,7 +41,7 @@ import { ImageTracker } from './image-tracker.js'
 import { LeaseGrants } from './lease-grants.js'
 import { NetworkDispatch } from './network-dispatch.js'
 import { NodeLiveness } from './node-liveness.js'
-import { explainFailure, NodeQuestions, noSessionError } from './node-questions.js'
+import { NodeQuestions, noSessionError } from './node-questions.js'
 import { NodeUpdates, type KeepSurvivingTask } from './node-updates.js'
 import type { ProbeNode } from './restarting-nodes.js'
 import { cleanupNeeds, serviceNeeds } from './service-needs.js'
@@ -196,12 +195,7 @@ export class Dispatcher {
   async ask(nodeId: string, kind: string, body: Uint8Array, signal?: AbortSignal): Promise<Uint8Array> {
     const stream = this.sessions.streamOf(nodeId, 'session')
     if (!stream) throw noSessionError(`node ${nodeId} cannot be asked: it has no session with the managers`)
-    try {
-      return await this.questions.ask(nodeId, kind, body, () => stream.notify(), signal)
-    } catch (thrown) {
-      const question = Object.values(questions).find((one) => one.kind === kind)
-      throw explainFailure(thrown, this.deps.store.view().get('node', nodeId), question)
-    }
+    return this.questions.ask(nodeId, kind, body, () => stream.notify(), signal)
   }
 
   /** For how long the node can have got no lease. */

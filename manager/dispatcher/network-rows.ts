@@ -10,7 +10,6 @@ import {
   type NetworkPeer,
   type NetworkService,
 } from '#model/networks/network-table.js'
-import { toSentPorts } from '#model/networks/port-access.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
 import type { Node } from '#model/node.js'
@@ -138,7 +137,7 @@ export function servicesOf(service: Service): NetworkService[] {
     virtualIp: vips.get(networkId) ?? '',
     virtualIpv6: vips6.get(networkId) ?? '',
     aliases: aliases.get(networkId) ?? [],
-    ...toSentPorts(endpoint?.ports ?? []),
+    ports: endpoint?.ports ?? [],
     preferLocal: valueOf(serviceSettings.prefer, spec.labels) === 'local',
     proxyProtocolPorts: proxyPortsOf(spec.labels),
     ...(sleep && { sleep }),

@@ -1,11 +1,9 @@
 import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
-import { ErrorKind, StatusError, kindOf } from '#base/errors.js'
+import { ErrorKind, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { receivedErrorCode } from '#model/monitoring/stored-text.js'
-import { nodeName, type Node } from '#model/node.js'
 import { answerWaitMaxMs, lateAnswerError } from '#model/questions/question.js'
-import { runsAtLeast } from '#model/release.js'
 import type { AnswerQuestionRequest, NodeQuestion } from '#wire/services/dispatcher-service.js'
 
 /** The most open questions to one node. */
@@ -107,17 +105,4 @@ export class NodeQuestions {
 
 export function noSessionError(message: string): StatusError {
   return new StatusError('unavailable', message, { errorCode: 'no-session' })
-}
-
-/** The error to report for a question that failed. If the node is too old for it, it says what to upgrade. */
-export function explainFailure(
-  thrown: unknown,
-  node: Node | undefined,
-  question: { kind: string; since?: string } | undefined,
-): unknown {
-  const { kind, since } = question ?? {}
-  if (kindOf(thrown) !== 'unsupported' || !node?.description || since === undefined || runsAtLeast(node, since))
-    return thrown
-  const runs = `node ${nodeName(node)} runs skep ${node.description.engineVersion}`
-  return new StatusError('unsupported', `${runs}, and the question ${kind} needs ${since}: upgrade it`)
 }

@@ -6,7 +6,6 @@ import type { ServiceNeeds, VolumeProtection } from '#model/services/service-nee
 import { isPlaced } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import type { TaskTemplateValues } from '#model/services/task-template.js'
-import { workedOf } from '#model/services/worked.js'
 import { listProtectedStacks, protectedStackOf } from '../stacks/rules/protection.js'
 import { keptServices } from '../stacks/rules/stack-entries.js'
 import type { ReadTx } from '../store/store.js'
@@ -35,7 +34,7 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
     const { spec, previousSpec } = service
     const protectedStack = protectedStackOf(tx, spec)
     // Tasks of the previous version may start without a rollback.
-    const isOpen = !isUpdateOver(service.updateStatus?.state) || !workedOf(service).current
+    const isOpen = !isUpdateOver(service.updateStatus?.state) || !service.worked.current
     for (const one of previousSpec ? [spec, previousSpec] : [spec]) {
       const { image, mounts = [] } = one.task.container ?? {}
       if (image !== undefined && (one === spec || isOpen)) images.add(image)

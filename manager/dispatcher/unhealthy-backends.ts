@@ -5,7 +5,6 @@ import { hasActivity } from '#model/services/activity.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { isLate } from '#model/services/slow-start.js'
 import { getsTraffic } from '#model/services/traffic.js'
-import { workedOf } from '#model/services/worked.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import type { ReadTx, StoreEvent } from '../store/store.js'
@@ -16,7 +15,7 @@ const listensUnhealthy = (task: Task): boolean =>
 /** Whether the program and its settings are those of a version that has worked, whatever checks its health. */
 function runsProvenProgram(service: Service): boolean {
   const [task, before] = [service.spec.task, service.previousSpec?.task]
-  if (!task.container || !before?.container || !workedOf(service).previous) return false
+  if (!task.container || !before?.container || !service.worked.previous) return false
   const withoutCheck = ({ healthCheck: _, ...container }: typeof task.container) => container
   return taskSpecsEqual(
     { ...task, container: withoutCheck(task.container) },

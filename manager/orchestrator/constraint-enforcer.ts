@@ -1,5 +1,4 @@
 import { Availability, type Node } from '#model/node.js'
-import { currentRelease, runsAtLeast } from '#model/release.js'
 import type { Resources } from '#model/services/resources.js'
 import { isUpdateOver, type Placement, type Service, type TaskSpec } from '#model/service.js'
 import { isPlaced, type Task } from '#model/task.js'
@@ -18,8 +17,7 @@ const checksPerPassMax = 1_000
 
 /**
  * The tasks that their node may no longer run, because its labels, role or platform break a constraint, or its
- * resources are too small for all reservations.
- * The newest tasks are removed first. Drained nodes are left to the
+ * resources are too small for all reservations. The newest tasks are removed first. Drained nodes are left to the
  * orchestrators, and paused nodes keep their tasks.
  */
 function misfits(node: Node, tasks: readonly Task[], serviceOf: (id: string) => Service | undefined): Task[] {
@@ -93,9 +91,8 @@ class ConstraintEnforcer implements LoopHandler {
     this.nodes.clear()
   }
 
-  /** The last leader may have missed the change of any node. Only older ones, and those whose tasks ask for something, are checked. */
+  /** The last leader may have missed the change of any node. Only those whose tasks ask for something are checked. */
   *read(tx: ReadTx): Steps {
-    for (const node of tx.list('node')) if (!runsAtLeast(node, currentRelease)) this.nodes.add(node.id)
     const constrained = new Set<string>(
       tx.list('service').flatMap(({ id, spec }) => (hasConstraints(spec.task) ? [id] : [])),
     )
@@ -115,8 +112,7 @@ class ConstraintEnforcer implements LoopHandler {
       return
     }
     const { object: node, old } = change
-    const hasOtherRelease = old?.description?.engineVersion !== node.description?.engineVersion
-    if (!old || hasOtherRelease || !fitsSameTasks(old, node)) this.nodes.add(node.id)
+    if (!old || !fitsSameTasks(old, node)) this.nodes.add(node.id)
   }
 
   async run(): Promise<void> {

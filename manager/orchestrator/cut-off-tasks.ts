@@ -1,7 +1,6 @@
 import { NodeState, restartGraceMs, type Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import { firstContactMs, isFenced, stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
-import { failoverLease, leaseMarginMs, leaseOf, leasesSince, stopMaxMsOf } from '#model/services/task-lease.js'
+import { failoverLease, leaseMarginMs, leaseOf, stopMaxMsOf } from '#model/services/task-lease.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task, type TaskStatus } from '#model/task.js'
 import { errorFields } from '#model/monitoring/failure-message.js'
@@ -36,7 +35,7 @@ export function stoppedAfterMs(task: FencedTask): number | undefined {
 
 /** The time until a node that is down has stopped a fenced task. It is over at 0 or less. */
 export function stopsInMs(task: FencedTask, node: Node, past: Absence): number {
-  const lease = runsAtLeast(node, leasesSince) ? leaseOf(task) : undefined
+  const lease = leaseOf(task)
   const leaseMs = lease && Math.max(lease.durationMs, node.status.hasSaidGoodbye ? restartGraceMs : 0)
   if (leaseMs === undefined) return (stoppedAfterMs(task) ?? Infinity) - past.downForMs
   return Math.max((labelWaitMs(task) ?? 0) - past.downForMs, leaseMs + leaseMarginMs - past.silentForMs)

@@ -22,7 +22,7 @@ export interface Roster {
 
 /** How a member has left the group. */
 export interface Removal {
-  /** False after a forced new cluster, and if a manager of an older release does not say. */
+  /** False after a forced new cluster. */
   readonly byMajority: boolean
 }
 

@@ -9,7 +9,6 @@ import {
   withImage,
 } from '#model/images/followed-image.js'
 import type { Service, ServiceSpec } from '#model/service.js'
-import { workedOf } from '#model/services/worked.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { isGitFollower } from '#model/stacks/stack-source.js'
 import { checkServiceAccess } from './access/services.js'
@@ -26,7 +25,7 @@ export function failedDigestsAfter(present: Service, next: ServiceSpec, actor: A
   if (!(followLabel in present.spec.labels || followLabel in next.labels)) return known
   const [left, taken] = [digestOfSpec(present.spec), digestOfSpec(next)]
   if (left === taken) return known
-  const hasFailed = present.rollouts?.recent.at(-1)?.outcome === 'failed' && !workedOf(present).current
+  const hasFailed = present.rollouts?.recent.at(-1)?.outcome === 'failed' && !present.worked.current
   const goesBack = actor.kind !== 'follower' && taken !== '' && taken === digestOfSpec(present.previousSpec)
   const added = left !== '' && (isRollback || hasFailed || goesBack) ? [left] : []
   return [...known.filter((digest) => digest !== taken && digest !== left), ...added].slice(-failedDigestsMax)

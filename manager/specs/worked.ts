@@ -7,7 +7,7 @@ import { withoutDefaults } from '#model/services/service-defaults.js'
 import { isAsleep, maySleep } from '#model/services/sleep.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { fallbackOf, workedOf, type ServiceVersion } from '#model/services/worked.js'
+import { fallbackOf, type ServiceVersion } from '#model/services/worked.js'
 import { isBack, isPrimary, passesTrafficCheck, trafficCheckOf } from '#model/services/traffic.js'
 import { isMigration } from '../orchestrator/rules/migrations.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
@@ -20,16 +20,16 @@ import { missingReferences } from './service-conflicts.js'
 
 /** The service with what its tasks show about its current version. */
 export function withWorked(tx: ReadTx, service: Service, nowMs: number): Service {
-  const { current, previous } = workedOf(service)
+  const { current, previous } = service.worked
   return { ...service, worked: { current: current || hasWorkingTask(tx, service, nowMs), previous } }
 }
 
 /** Call it after the tasks were watched for the update's monitor time, or have ended. */
 export function recordWorked(tx: WriteTx, serviceId: string, nowMs: number): void {
   const service = tx.get('service', serviceId)
-  if (!service || workedOf(service).current) return
+  if (!service || service.worked.current) return
   if (hasWorkingTask(tx, service, nowMs, true))
-    tx.update('service', { ...service, worked: { ...workedOf(service), current: true } })
+    tx.update('service', { ...service, worked: { ...service.worked, current: true } })
 }
 
 /** The previous spec and the `worked` flags that `service` has after an update to this version. */
@@ -38,7 +38,7 @@ export function historyAfterUpdate(
   service: Service,
   { spec, specVersion }: ServiceVersion,
 ): Partial<Service> {
-  const { current, previous } = workedOf(service)
+  const { current, previous } = service.worked
   const isSame = makesSameTasks(service.spec, spec) && deepEqual(service.spec.task.placement, spec.task.placement)
   const keeps = keepsPrevious(tx, service, spec)
   // Other services have tasks that show the start order that nothing is to be rolled out.
@@ -79,7 +79,7 @@ function keepsPrevious(tx: ReadTx, service: Service, next: ServiceSpec): boolean
   })
   if (deepEqual(toComparable(service.spec), toComparable(next))) return true
   if (service.canary || service.updateStatus?.state === UpdateState.paused) return true
-  const { current, previous } = workedOf(service)
+  const { current, previous } = service.worked
   if (current || previous) return !current
   // Nothing is known of the previous version, whose tasks may have been down when it was replaced. This one is on trial.
   return (
@@ -101,13 +101,13 @@ function hasWorkingTask(tx: ReadTx, service: Service, nowMs: number, wasMonitore
   if (isRollingOut && trafficCheckOf({ spec: spec.task })?.selectsPrimary && !tasks.some(isPrimary)) return false
   // A program that crashes soon after each start runs now and then. Its failed tasks may have left the history, but an
   // update or a first wake that has ended without a record had no task that lasted.
-  const hadTrial = state === UpdateState.completed || (maySleep(spec) && workedOf(service).previous && !isRollingOut)
+  const hadTrial = state === UpdateState.completed || (maySleep(spec) && service.worked.previous && !isRollingOut)
   const isSuspect = hadTrial || tasks.some(({ status }) => status.state === TaskState.failed)
   const monitorMs = monitorMsOf(spec.update)
   // A task that has only just started may be about to crash, so it displaces no version that has worked. If none has, a
   // task that runs is better than nothing, after crashes once it has lasted for the usual monitor time.
   const firstMs = isSuspect ? Math.max(monitorMs, defaultMonitorMs) : -Infinity
-  const unwatchedMs = workedOf(service).previous ? trialMsOf(monitorMs, isSuspect) : firstMs
+  const unwatchedMs = service.worked.previous ? trialMsOf(monitorMs, isSuspect) : firstMs
   const lastingMs = wasMonitored ? monitorMs : unwatchedMs
   const works = (task: Task): boolean => {
     const { state, timestampMs, appliedAtMs = timestampMs } = task.status

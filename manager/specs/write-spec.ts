@@ -7,7 +7,6 @@ import type { ServiceId } from '#model/ids.js'
 import { withoutPulledImage } from '#model/images/pulled-image.js'
 import { isJobMode, UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { removedMigrationLabel } from '#model/settings/own-labels.js'
-import { workedOf } from '#model/services/worked.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { failureMessage, messageFields } from '#model/monitoring/failure-message.js'
 import { confinementOf } from './access/services.js'
@@ -301,7 +300,7 @@ function readyToStart<T extends Omit<Service, 'meta'>>(tx: WriteTx, service: T):
 
 function rolledBack(present: Service, spec: ServiceSpec): Service {
   const { previousSpec: _, canary: _ended, ...service } = present
-  const { current, previous } = workedOf(present)
+  const { current, previous } = present.worked
   return {
     ...service,
     spec,

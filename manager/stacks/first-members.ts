@@ -2,7 +2,6 @@ import { awaitsTurn } from '#model/monitoring/failure-of.js'
 import type { Service } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { trafficCheckOf } from '#model/services/traffic.js'
-import { workedOf } from '#model/services/worked.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { isFailure, TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
@@ -25,7 +24,7 @@ const hasMembers = ({ spec }: Service): boolean =>
  * stack count too, as etcd does for Patroni. Returns a test of whether the slot with these tasks still has that excuse.
  */
 export function findAwaitedMembers(tx: ReadTx, service: Service, watch: Watch): (own: readonly Task[]) => boolean {
-  const { current, previous } = workedOf(service)
+  const { current, previous } = service.worked
   if (current || previous || !hasMembers(service)) return () => false
   const slots = listRelated(tx, service).flatMap((one) => [...groupBySlot(one, tx.tasksByService(one.id)).values()])
   const coming = slots.flatMap(listComing)

@@ -15,9 +15,6 @@ export interface TaskProgress extends Pick<Task, 'desiredState'> {
 
 /** The task's new node, status and desired state. Undefined if the log needs the whole task, as when another field has changed. */
 export function progressSince(old: Task, task: Task): TaskProgress | undefined {
-  // A manager lacks these if it took a snapshot while it ran 0.1.0. The whole task gives them back.
-  if (task.attempts !== undefined || task.status.restarts !== undefined || task.inPlace || task.rejection)
-    return undefined
   if (task.meta.createdAtMs !== old.meta.createdAtMs || !keepsRest(old, task) || !keepsRest(task, old)) return undefined
   return {
     updatedAtMs: task.meta.updatedAtMs,

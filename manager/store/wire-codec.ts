@@ -84,7 +84,7 @@ function toAction(written: WireAction, before: TasksBefore | undefined): StoreAc
     const old = before.get(id)
     // A task that is gone stays so.
     return old
-      ? { table, action: 'update', object: withProgress(old, written.progress) }
+      ? { table, action: 'update', object: upgradeTask(withProgress(old, written.progress)) }
       : { table, action: 'remove', id }
   }
   const row =
@@ -94,4 +94,10 @@ function toAction(written: WireAction, before: TasksBefore | undefined): StoreAc
   const object = upgradeRow(table, row)
   if (table !== 'task') return { table, action, object } as StoreAction
   return { table, action, object: storedTask(object as Task, object.meta, undefined) }
+}
+
+/** A step in the log brings a status, which may be as old as a whole row. */
+function upgradeTask(task: Task): Task {
+  const upgraded = upgradeRow('task', task)
+  return upgraded === task ? task : storedTask(upgraded, upgraded.meta, undefined)
 }

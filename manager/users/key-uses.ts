@@ -19,7 +19,7 @@ export class KeyUses {
     const nowMs = this.clock.monotonicMs()
     if (nowMs - (this.reportedAtMs.get(key.id) ?? -Infinity) < retryAfterMs) return
     this.reportedAtMs.set(key.id, nowMs)
-    // The leader may be gone, or of an older release. A later request reports again.
+    // The leader may be gone. A later request reports again.
     this.report({ user, keyId: key.id }).catch(() => undefined)
   }
 }

@@ -32,8 +32,7 @@ export async function signIn(deps: UserDeps, request: VerifiedSignIn): Promise<S
     const lifetimeMs = Math.min(...rules.map(({ keyLifetimeMs }) => keyLifetimeMs))
     savePerson(tx, name, rules, origin)
     // Jobs of several branches may share a subject, and match different rules.
-    const isPerson = origin.issuedAtMs !== undefined || rules.some(({ rights }) => rights)
-    if (isPerson) endSignIns(tx, (earlier) => supersedes(origin, earlier))
+    if (origin.issuedAtMs !== undefined) endSignIns(tx, (earlier) => supersedes(origin, earlier))
     const times = { createdAtMs: nowMs, lastUsedAtMs: nowMs, expiresAtMs: nowMs + lifetimeMs }
     addKey(tx, findUser(tx, name), { id: keyId, ...nameKey(request.keyName), ...times, origin }, nowMs)
     const forgotten = tx.list('usedToken').filter((one) => hasExpired(one, nowMs))
@@ -55,7 +54,7 @@ export function refuseSignIn(deps: UserDeps, request: RefusedSignIn): Promise<vo
 
 /** The verifying manager may not have heard of a new rule, URL or client. */
 function checkIssuerIsUnchanged(tx: ReadTx, { origin, issuerVersion }: VerifiedSignIn | RefusedSignIn): void {
-  if (issuerVersion !== undefined && issuerVersion !== tx.get('issuer', origin.issuer)?.meta.version)
+  if (issuerVersion !== tx.get('issuer', origin.issuer)?.meta.version)
     throw unavailable(`the settings or rules of issuer ${origin.issuer} have changed meanwhile: try again`)
 }
 

@@ -35,8 +35,8 @@ export interface Network {
   /** Set by the allocator. */
   driverState?: Driver
   /**
-   * With an IPAM plugin, each range is the gateway alone. That leaves the managers' own allocator nothing to give, also
-   * in older releases, which would not ask the plugin. `askedIpam` has the ranges for users.
+   * With an IPAM plugin, each range is the gateway alone. That leaves the managers' own allocator nothing to give.
+   * `askedIpam` has the ranges for users.
    */
   ipam?: { driver: Driver; configs: IpamConfig[] }
   pendingDelete: boolean
@@ -78,7 +78,7 @@ export interface LeasedPool extends GivenPool {
 /** The name of the built-in allocator of addresses. */
 export const builtInIpam = 'default'
 
-/** The type of IPAM drivers among a node's plugins, as in Docker. Older releases list none, not even the built-in one. */
+/** The type of IPAM drivers among a node's plugins, as in Docker. */
 export const ipamDriverType = 'ipamdriver'
 
 /** The name of the plugin that gives a network its addresses. Undefined for the built-in allocator. */

@@ -92,9 +92,9 @@ export interface NodeDescription {
   encryptionProblem?: string
   /** Its keys for encrypted networks. Absent while it is on none. */
   encryption?: NodeEncryption
-  /** The number of the newest field of containers that it knows. Absent in releases that know only the oldest ones. */
+  /** The number of the newest field of containers that it knows. */
   containerFieldMax?: number
-  /** Its storage drivers for cluster volumes. Absent in releases that know no such volumes. */
+  /** Its storage drivers for cluster volumes. */
   csi?: { drivers: CsiDriver[] }
   /** Set while it has too little disk space for new tasks. */
   spaceProblem?: string
@@ -110,7 +110,7 @@ export interface NodeDescription {
   proxyProblem?: string
   /** Set if that problem keeps the proxy from starting, and has a remedy. Read it with `proxyFaultOf`. */
   proxyFault?: ProxyFault
-  /** The TCP port for streams from other nodes, at the address in its status. Absent in release 0.1.0. */
+  /** The TCP port for streams from other nodes, at the address in its status. Absent until a session reports it. */
   peerPort?: number
   /** Its volumes whose own labels ask for a standby copy. Absent if there are none. */
   copied?: { volumes: CopiedVolume[] }
@@ -120,7 +120,7 @@ export interface NodeDescription {
   bootId?: string
   /** Its latest restores, each of which outdates a standby copy. */
   restored?: { volumes: RestoredVolume[] }
-  /** Names the key of the certificate that it uses: see `keyDigestOf`. Absent before release 0.5.0. */
+  /** Names the key of the certificate that it uses: see `keyDigestOf`. Absent until a session reports it. */
   keyDigest?: string
 }
 

@@ -320,7 +320,7 @@ export const serviceSpec = message('ServiceSpec', {
   mode: field(4, 'Mode', serviceMode, { always: true }),
   update: optional(5, 'UpdateConfig', updateConfig),
   rollback: optional(6, 'RollbackConfig', updateConfig),
-  /** Older clients put networks here instead of into the task. */
+  /** Clients of Docker's API before 1.25 put networks here instead of into the task. */
   networks: field(7, 'Networks', listOf(networkAttachmentConfig)),
   endpoint: optional(8, 'EndpointSpec', endpointSpec),
   /** The conditions and steps that come before the tasks of this spec start. A change of them replaces no task. */
@@ -344,17 +344,16 @@ export interface Service {
   /** The version of the service when `spec` was last changed. Tasks record the one that they were created for. */
   specVersion: number
   previousSpecVersion?: number
-  /** Absent if a manager of 0.2.0 has written the service last: read it with `workedOf`. */
-  worked?: Worked
+  worked: Worked
   /** The version that the last rollback replaced, or 0 if a write was under way. */
   rollbackVersion?: number
-  /** When an update or a rollback last changed `spec`. Absent before the first one, or if an older manager dropped it. */
+  /** When an update or a rollback last changed `spec`. Absent before the first one. */
   specChangedAtMs?: number
   /** Absent unless a deployer has written it. */
   confinement?: Confinement
   endpoint?: Endpoint
   updateStatus?: UpdateStatus
-  /** Its latest changes, with the leader's verdicts. Absent if a manager of 0.3.0 has written the service last. */
+  /** Its latest changes, with the leader's verdicts. Absent for a helper job, and until a change is recorded. */
   rollouts?: Rollouts
   /** Jobs only: the version of the current run. */
   jobStatus?: { jobIteration: number; lastExecutionMs: number }
@@ -499,8 +498,6 @@ export interface UpdateStatus {
 export interface Endpoint {
   spec: EndpointSpec
   ports: PortConfig[]
-  /** Only on its way to a node: see `toSentPorts`. */
-  whole?: { ports: PortConfig[] }
   /** One address per network in CIDR notation, and an IPv6 one if the network has it. */
   virtualIps: { networkId: string; address: string }[]
 }

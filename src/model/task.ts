@@ -58,11 +58,11 @@ export interface Task {
    * for a container. This is no part of the spec, so that an upgrade replaces no task.
    */
   hasDefaults?: boolean
-  /** The host name of its replica, if it has the defaults and its spec sets none. Older nodes ignore it. */
+  /** The host name of its replica, if it has the defaults and its spec sets none. */
   hostname?: string
   /** The container of an earlier task of its slot, whose own files it takes over if they are on its node. */
   filesFrom?: string
-  /** Its service was stopped. That frees its slot, whatever its restart policy says. Older nodes ignore `graceSeconds`. */
+  /** Its service was stopped. That frees its slot, whatever its restart policy says. */
   stop?: { graceSeconds?: number }
   /** `x-failover` has its node stop it when cut off. The leader sets and removes this while the task runs. */
   fence?: TaskFence
@@ -162,7 +162,10 @@ export interface ContainerStatus {
   containerId: string
   pid: number
   exitCode: number
-  /** The first of `data.imageVolumes`, or empty. Tasks that 0.2.0 stored have only this, and those of 0.1.0 neither. */
+  /**
+   * The first `VOLUME` of the image that no mount covers, or empty. It is known also when `data` could not be examined.
+   * Absent until the node has reported on the container.
+   */
   imageVolume?: string
   /** Absent if the node has not examined the mounts, or there is nothing to examine. Read it with `dataOf`. */
   data?: ContainerData

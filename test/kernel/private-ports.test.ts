@@ -5,7 +5,7 @@ import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import type { PortBinding } from '#engine/network/types.js'
 import type { NetworkService } from '#model/networks/network-table.js'
-import { portAccessOf, toSentPorts } from '#model/networks/port-access.js'
+import { portAccessOf } from '#model/networks/port-access.js'
 import type { PortConfig } from '#model/service.js'
 import { ask, askUdp } from '../e2e/networks/network-support.js'
 import { eventually } from '../support/eventually.js'
@@ -32,7 +32,7 @@ describe('private ports in the kernel', function () {
 
   const publish = (ports: PortConfig[], over: Partial<NetworkService> = {}): Promise<void> =>
     mesh.both('incremental', [
-      { action: 'update', service: serviceRow('ingress', 'web', '10.0.0.2', { ...toSentPorts(ports), ...over }) },
+      { action: 'update', service: serviceRow('ingress', 'web', '10.0.0.2', { ports, ...over }) },
     ])
   const assertClosed = async (...targets: [netns: string, address: string, port: number][]): Promise<void> => {
     const answers = await Promise.all(targets.map((target) => ask(...target, '/', silenceMs)))

@@ -19,7 +19,6 @@ import type { IngressPort } from './ingress-ruleset.js'
 import { IngressTable } from './ingress-table.js'
 import { LocalRoutes } from './local-routes.js'
 import { findShutOut, isShutOutFlow } from './private-flows.js'
-import { publishedPortsOf } from '#model/networks/port-access.js'
 import { StaleFlows } from '../vip/stale-flows.js'
 
 /*
@@ -308,7 +307,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
       const serving = sleep === 'asleep' ? [] : tables.backends(table.network.id, serviceId)
       const choice = { preferredNode: preferLocal ? dataPath?.nodeId : undefined, lost: tables.lost }
       const [ipv4, allIpv6] = [backendsOf(serving, choice, 4), backendsOf(serving, choice, 6)]
-      for (const { protocol, publishedPort, targetPort, publishMode, access } of publishedPortsOf(service)) {
+      for (const { protocol, publishedPort, targetPort, publishMode, access } of service.ports) {
         if (publishMode !== 'ingress' || publishedPort === 0) continue
         const withIpv6 = serving.filter(
           ({ listening }) => protocol !== 'tcp' || !listening?.ipv4Only.includes(targetPort),

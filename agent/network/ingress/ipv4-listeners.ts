@@ -1,7 +1,6 @@
 import { isNetns } from '#engine/kernel/netns.js'
 import { listListeningPorts } from '#engine/kernel/tcp-sockets.js'
 import type { NetworkController } from '#engine/network/controller.js'
-import { publishedPortsOf } from '#model/networks/port-access.js'
 import { familiesOf } from '#model/networks/port-access.js'
 import type { ClosedPort, ClusterTables } from '../tables/cluster-tables.js'
 
@@ -22,7 +21,7 @@ export function findIpv4Listeners(controller: NetworkController, tables: Cluster
     if (netns === undefined || !serving || !service || !isNetns(netns)) return []
     const [ipv4, ipv6] = [listListeningPorts(netns, 4), listListeningPorts(netns, 6)]
     return (
-      publishedPortsOf(service)
+      service.ports
         .filter(({ protocol, publishMode }) => protocol === 'tcp' && publishMode === 'ingress')
         // With the PROXY protocol, the daemon connects over IPv4.
         .filter(

@@ -6,7 +6,6 @@ import type { PortReply, WebRequest } from '#model/monitoring/site.js'
 import { requestFor, taskRequestOf } from '#model/monitoring/site-requests.js'
 import { mainAttachmentOf } from '#model/networks/main-network.js'
 import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
-import { publishedPortsOf } from '#model/networks/port-access.js'
 import type { PortConfig } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { askPort, connectIn } from '../ask-port.js'
@@ -38,7 +37,7 @@ export function listPages(task: Task, routes: readonly HttpRoute[]): Page[] {
   const [ingress] = task.networks.find(({ network }) => network.spec.ingress)?.addresses[0]?.split('/') ?? []
   const isUnrouted = ({ targetPort }: Published): boolean =>
     ![...routes, ...sealed.routes].some(({ port }) => port === targetPort)
-  const inMesh = publishedPortsOf(task.endpoint).filter(
+  const inMesh = (task.endpoint?.ports ?? []).filter(
     ({ protocol, publishMode, publishedPort }) =>
       protocol === 'tcp' &&
       publishMode === 'ingress' &&

@@ -5,7 +5,6 @@ import { readTcpSockets, TcpState, type TcpSocket } from '#engine/kernel/tcp-soc
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { httpAddressOf } from '#model/http/http-network.js'
 import { httpLabel } from '#model/http/http-route.js'
-import { publishedPortsOf } from '#model/networks/port-access.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { mayEnd } from '#model/services/restart-policy.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
@@ -137,7 +136,7 @@ function describeListeners(listeners: readonly TcpSocket[]): ListeningPorts {
 /** The address at which the routing mesh reaches each of its published ports. */
 function listMeshAddresses({ endpoint, networks }: Task): [port: number, address: string | undefined][] {
   const [address] = networks.find(({ network }) => network.spec.ingress)?.addresses[0]?.split('/') ?? []
-  return publishedPortsOf(endpoint)
+  return (endpoint?.ports ?? [])
     .filter(({ protocol, publishMode }) => protocol === 'tcp' && publishMode === 'ingress')
     .map(({ targetPort }) => [targetPort, address])
 }
@@ -148,7 +147,7 @@ export function hasOwnNetwork({ HostConfig: config }: ContainerInspectResponse):
 }
 
 export function listPublishedTargets(task: Task): number[] {
-  const published = publishedPortsOf(task.endpoint).filter(({ protocol }) => protocol === 'tcp')
+  const published = (task.endpoint?.ports ?? []).filter(({ protocol }) => protocol === 'tcp')
   return [...published, ...listAwaitedSealedSites(task).ports].map(({ targetPort }) => targetPort)
 }
 

@@ -17,7 +17,7 @@ import { vniOption } from '#model/network.js'
 import { preferReachable, type ClusterNetwork, type RefusedPort } from '../tables/cluster-tables.js'
 import { askName, checkPort, type AskedPort, type Within } from './trace-checks.js'
 import { hostAddressesOf } from '#engine/network/host-addresses.js'
-import { portName, publishedPortsOf } from '#model/networks/port-access.js'
+import { portName } from '#model/networks/port-access.js'
 import { chooseAddress } from './private-address.js'
 
 export interface TraceDeps {
@@ -312,7 +312,7 @@ async function tracePorts(
   problems: string[],
 ): Promise<TracedPort[]> {
   const own = controller.kernel.localAddress(controller.dataPath?.address ?? '')
-  const published = publishedPortsOf(service).filter(({ publishedPort }) => publishedPort > 0)
+  const published = service.ports.filter(({ publishedPort }) => publishedPort > 0)
   const addresses = published.some(({ access }) => access) ? hostAddressesOf(controller.kernel) : undefined
   return mapInBatches(published, async (one) => {
     const { protocol, publishedPort, targetPort, publishMode, access } = one

@@ -31,7 +31,7 @@ class Schedules implements LoopHandler {
   /** The services that have runs, or labels of a schedule. */
   private readonly known = new Set<string>()
   private readonly dirty = new Set<string>()
-  /** The services that a change of a node affects: they have tasks, or wait for the upgrade of managers. */
+  /** The services that a change of a node affects, because they have tasks. */
   private readonly busy = new Set<string>()
   private readonly wakeAtMs = new Map<string, number>()
   /** No time in `wakeAtMs` is before it. */
@@ -159,8 +159,8 @@ class Schedules implements LoopHandler {
   }
 
   /**
-   * Gives a service its record of runs, or takes it away, if that did not happen when it was written: the swarm's setting
-   * has changed since, or a leader of 0.1.0 stored the labels. Returns its schedule.
+   * Gives a service its record of runs, or takes it away, if that did not happen when it was written, as when the
+   * swarm's setting has changed since. Returns its schedule.
    */
   private adopt(tx: WriteTx, id: string): JobSchedule | undefined {
     const service = tx.get('service', id)
@@ -171,9 +171,8 @@ class Schedules implements LoopHandler {
         tx.update('service', withSchedule(tx, service, service, this.deps.clock.nowMs()))
       return schedule
     } catch (thrown) {
-      if (kindOf(thrown) === 'conflict') this.busy.add(id)
-      else if (kindOf(thrown) !== 'invalid') throw thrown
-      else this.deps.log.warn('cannot read the schedule of a service', { service: id, err: thrown })
+      if (kindOf(thrown) !== 'invalid') throw thrown
+      this.deps.log.warn('cannot read the schedule of a service', { service: id, err: thrown })
       return undefined
     }
   }

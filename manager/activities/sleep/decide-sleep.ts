@@ -8,7 +8,7 @@ import { FailureAction, isUpdateOver, type Service } from '#model/service.js'
 import { isAsleep } from '#model/services/sleep.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { workedOf, type ServiceVersion } from '#model/services/worked.js'
+import { type ServiceVersion } from '#model/services/worked.js'
 import { getsTraffic, whyNoTraffic } from '#model/services/traffic.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
@@ -99,7 +99,7 @@ function wakesAsItIs({ service, tasks, fallback }: SleepInput): boolean {
 
 /** Whether the service was updated in its sleep, so that no rollout has watched the tasks of this version. */
 function isOnTrial(service: Service): boolean {
-  const { current, previous } = workedOf(service)
+  const { current, previous } = service.worked
   if (current || !previous) return false
   return isUpdateOver(service.updateStatus?.state) && !hasActivity(service, 'held')
 }

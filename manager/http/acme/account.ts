@@ -142,7 +142,7 @@ export class StoredAccount {
   }
 }
 
-/** Assumes that an older leader's account has the binding of the settings: many authorities accept a binding only once. */
+/** Assumes that a binding which is not known is the one of the settings: many authorities accept a binding only once. */
 export async function adoptBinding(store: Store): Promise<void> {
   const [account] = store.view().list('acmeAccount')
   if (!account || account.eabKeyId !== undefined) return

@@ -9,8 +9,8 @@ import { isOver, statusTimeMs } from '../slots.js'
 import { newTask, type TaskFactory } from '../task-factory.js'
 
 /**
- * Gives each slot of a migration that was rolled back a task that has completed, and never ran. So all loops and clients,
- * also those of the previous release, see a service that has nothing left to do.
+ * Gives each slot of a migration that was rolled back a task that has completed, and never ran. So all loops and clients
+ * see a service that has nothing left to do.
  */
 export function skipRun(tx: WriteTx, service: Service, factory: TaskFactory): void {
   const tasks = tx.tasksByService(service.id)

@@ -33,7 +33,14 @@ export function listFormerData(before: ReadTx, after: ReadTx, stack: string, for
   const formerIds = new Map(before.list('volumeLocation').map(({ serviceName, serviceId }) => [serviceName, serviceId]))
   const services = (former?.objects.services ?? present.map(({ spec }) => spec)).map((spec): Service => {
     const id = formerIds.get(spec.name) ?? ('' as ServiceId)
-    return { id, meta, spec, specVersion: 0, ...(confinement && { confinement }) }
+    return {
+      id,
+      meta,
+      spec,
+      specVersion: 0,
+      worked: { current: true, previous: true },
+      ...(confinement && { confinement }),
+    }
   })
   const { included, leftOut } = listSnapshotData(before, stack, after, services, former?.data ?? [])
   const reachable = included.filter(({ nodeId }) => before.get('node', nodeId))

@@ -24,7 +24,7 @@ import type { ReadTx } from '../../store/store.js'
 export function savedSpecOf(service: Service): ServiceSpec {
   const { spec, previousSpec, worked, canary } = service
   const isStuck = hasActivity(service, 'failed') || hasActivity(service, 'held')
-  return previousSpec && (canary || (isStuck && worked?.previous && !worked.current)) ? previousSpec : spec
+  return previousSpec && (canary || (isStuck && worked.previous && !worked.current)) ? previousSpec : spec
 }
 
 /** The objects of a stack as they are now. References to secrets and configs have no ids, and networks go by name. */

@@ -14,7 +14,7 @@ export function judgeSwarmRoot(
 ): (Pick<Fault, 'level' | 'message'> & { remedy: string }) | undefined {
   const level = authorityLevel(notAfterMs, nowMs)
   if (!level) return undefined
-  const effect = `${nowMs < notAfterMs ? 'After that, no' : 'No'} node can join, and nodes before release 0.5.0 cannot connect. The other nodes trust its key until it is replaced.`
+  const effect = `${nowMs < notAfterMs ? 'After that, no' : 'No'} node can join. The swarm's nodes trust its key until it is replaced.`
   return {
     level,
     message: `The swarm's root CA (${name}) ${describeExpiry(notAfterMs, nowMs)}. ${effect}`,

@@ -9,7 +9,6 @@ import { ipv4First } from '#model/networks/subnet.js'
 import { encodeMeta, omitEmpty } from '../encode.js'
 import type { NetworkCreateBody } from './backend.js'
 import { atLeast, type ApiVersion } from '../versions.js'
-import { publishedPortsOf } from '#model/networks/port-access.js'
 
 /** A cluster network in the output of `GET /networks`. */
 export function encodeClusterNetwork(network: Network): NetworkJson {
@@ -154,9 +153,7 @@ export function encodeVerbose(network: NetworkJson, rows: NetworkRows, version: 
     service.name,
     {
       VIP: service.virtualIp || service.virtualIpv6 || noAddress,
-      Ports: publishedPortsOf(service).map(
-        ({ targetPort, publishedPort }) => `Target: ${targetPort}, Publish: ${publishedPort}`,
-      ),
+      Ports: service.ports.map(({ targetPort, publishedPort }) => `Target: ${targetPort}, Publish: ${publishedPort}`),
       LocalLBIndex: balancerFirst + at,
       Tasks: tasksOf(service.serviceId),
     },

@@ -51,9 +51,9 @@ export function encodeService(service: Service, counts?: ServiceTaskCounts): Swa
 
 /** A service as `GET /skep/v1/watch` has it. */
 export function encodeWatchedService(service: Service, restarts: ServiceRestarts | undefined): SwarmService {
-  const { meta, previousSpec, specVersion, previousSpecVersion = 0, specChangedAtMs, updateStatus } = service
+  const { meta, previousSpec, specVersion, previousSpecVersion = 0, specChangedAtMs } = service
   const encoded = encodeService(service)
-  const changedAtMs = specChangedAtMs ?? updateStatus?.startedAtMs ?? meta.createdAtMs
+  const changedAtMs = specChangedAtMs ?? meta.createdAtMs
   const PreviousIsNewer = previousSpec !== undefined && previousSpecVersion > specVersion
   return {
     ...encoded,

@@ -5,7 +5,6 @@ import { isLoopbackHost, serverOf, type RepositoryServer } from '#model/data/rep
 import { httpLabel, httpRoutesOf } from '#model/http/http-route.js'
 import type { NetworkService } from '#model/networks/network-table.js'
 import { resolveHostName } from '#sys/host-lookup.js'
-import { publishedPortsOf } from '#model/networks/port-access.js'
 
 export interface RepositoryPlaceDeps {
   files: Pick<UserFiles, 'isOnOwnDisk'>
@@ -35,7 +34,7 @@ function listServingNodeIds(
   const serves = ({ http, ...service }: NetworkService): boolean =>
     httpRoutesOf({ [httpLabel]: http?.label ?? '' }).some(({ name }) => name === host && [80, 443].includes(port)) ||
     (isNode &&
-      publishedPortsOf(service).some(
+      service.ports.some(
         (one) => one.publishMode === 'ingress' && one.protocol === 'tcp' && one.publishedPort === port,
       ))
   return [...tables.networks].flatMap(([networkId, { services }]) =>

@@ -3,7 +3,7 @@ import type { ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import { anyAddress } from '#engine/kernel/address-bytes.js'
 import { ingressDevice } from '#engine/network/firewall/ingress-marks.js'
 import type { ServedPort } from '#engine/network/firewall/port-gaps.js'
-import { boundAddressOf, familiesOf, publishedPortsOf } from '#model/networks/port-access.js'
+import { boundAddressOf, familiesOf } from '#model/networks/port-access.js'
 
 const families = [4, 6] as const
 
@@ -14,7 +14,7 @@ export function listMeshPorts(tables: ClusterTables): ServedPort[] {
   return [...ingress.services.values()].flatMap((service) => {
     const { serviceId, proxyProtocolPorts, sleep } = service
     const addresses = tables.backends(ingress.network.id, serviceId).flatMap((task) => task.addresses)
-    return publishedPortsOf(service)
+    return service.ports
       .filter(({ access }) => !access?.allowedSubnets.length)
       .filter(({ publishMode, publishedPort }) => publishMode === 'ingress' && publishedPort !== 0)
       .flatMap(({ protocol, publishedPort: port, targetPort, access }) =>

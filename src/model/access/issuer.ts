@@ -68,10 +68,7 @@ export interface SignInOrigin {
   issuer: string
   ruleIds: string[]
   identity: Identity
-  /**
-   * When a person's token was issued, by the issuer's clock. It is absent for a job. Managers of 0.4.0 drop it, and the
-   * key's own time then stands in.
-   */
+  /** When a person's token was issued, by the issuer's clock. Without it, as for a job, the key's own time stands in. */
   issuedAtMs?: number
 }
 
@@ -87,8 +84,8 @@ export interface VerifiedSignIn {
   names: string[]
   publicKeyPem: string
   keyName: string
-  /** The version of the issuer by which the token was verified. Managers of 0.4.0 do not send it. */
-  issuerVersion?: number
+  /** The version of the issuer by which the token was verified. */
+  issuerVersion: number
 }
 
 /** A person's token that a manager has verified, and that matches no rule. */

@@ -2,7 +2,7 @@
  * The forms in which a message names an object that may belong to another stack, if the writer does not know who will read it.
  * `hideNames` finds a name by the form that has written it, so the sentence around it can have any words.
  *
- * Stored messages and nodes of older releases have these forms too: add one instead of changing it.
+ * Stored messages have these forms too: add one instead of changing it.
  */
 export const mention = {
   service: (name: string): string => `service ${name}`,

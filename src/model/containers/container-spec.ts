@@ -1,5 +1,4 @@
 import { invalid } from '#base/errors.js'
-import { isAddress } from '../networks/address-text.js'
 import { blockLimits, containerHook, deviceRequest } from './container-extensions.js'
 import { sharedNamespaces } from './shared-namespaces.js'
 import { address, anyObject, hostLine, shape } from '../schema/json-check.js'
@@ -184,11 +183,8 @@ export const mountSpec = message('MountSpec', {
   ),
 })
 
-/** Older releases stored any text as an address. */
-const addresses: Kind<string[]> = { ...listOf(textOf(address)), toJson: (given) => given.filter(isAddress) }
-
 const dnsConfig = message('DnsConfig', {
-  nameservers: field(1, 'Nameservers', addresses),
+  nameservers: field(1, 'Nameservers', listOf(textOf(address))),
   search: field(2, 'Search', texts),
   options: field(3, 'Options', texts),
 })

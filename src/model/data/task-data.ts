@@ -86,7 +86,7 @@ export function isSystemPath(path: string): boolean {
   return /^\/(dev|proc|sys|run|var\/run)(\/|$)|^\/etc\/(localtime|timezone)$|\.sock$/.test(path)
 }
 
-/** Whether the task has run without its node saying if the image declares a volume, as in a state of 0.1.0. */
+/** Whether the task has run without its node saying if the image declares a volume. */
 export function mayHaveUnknownData({ status }: Pick<Task, 'status'>): boolean {
   return status.state >= TaskState.running && status.container?.imageVolume === undefined
 }

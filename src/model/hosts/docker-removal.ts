@@ -10,8 +10,8 @@ export interface RemovalQuestion {
 export interface RemovalFacts {
   Dockerd: 'running' | 'installed' | 'removed'
   DockerRoot: HostPath
-  /** Other directories in which a stopped Docker has kept data. Release 0.4.0 leaves them out. */
-  OtherRoots?: string[]
+  /** Other directories in which a stopped Docker has kept data. */
+  OtherRoots: string[]
   /** Absent if Docker's data directory does not exist. */
   Stored?: StoredInDocker
   /** Whether skepd itself listens on the socket that the session has for Docker's. */

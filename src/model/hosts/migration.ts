@@ -42,8 +42,8 @@ export interface MigrationAnswers {
     /** The host's directories with programs and their libraries. */
     ProgramFolders: string[]
   }
-  /** The image's id in skep. Release 0.3.0 leaves it out. */
-  'copy-image': { Id?: string }
+  /** The image's id in skep. */
+  'copy-image': { Id: string }
   /** `Kept` names the old copies of what was replaced. The time is the host's. */
   'copy-volumes': { Kept: string[]; TimeMs: number }
   'set-aside': { Kept: string[] }

@@ -78,7 +78,7 @@ export interface AcmeAccount {
   url: string
   /** The e-mail address that the authority knows. */
   email: string
-  /** The ID of the external account to which the key is bound, or empty. Absent if an older leader wrote the row. */
+  /** The ID of the external account to which the key is bound, or empty. Absent if not known: see `adoptBinding`. */
   eabKeyId?: string
   /** Each new order moves this time ahead. It limits how many are placed, also across leaders. */
   ordersPaidUntilMs: number

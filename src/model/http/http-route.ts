@@ -78,8 +78,8 @@ type Labels = Readonly<Record<string, string>>
 const parsedLabels = new WeakMap<Labels, readonly HttpRoute[]>()
 
 /**
- * The routes in a service's labels, parsed once for each object. A malformed label gives none: managers of 0.1.0 stored
- * any text under this name.
+ * The routes in a service's labels, parsed once for each object. A malformed label gives none: reporting it is the
+ * admission's job.
  */
 export function httpRoutesOf(labels: Labels): readonly HttpRoute[] {
   const text = labels[httpLabel]
@@ -129,7 +129,8 @@ function checkCommasInHeaders(texts: readonly string[]): void {
   }
 }
 
-const newerOptions = new Set([
+/** These options never take a number, so `compress=80` is a route to a host of that name. */
+const optionsWithoutNumber = new Set([
   'redirect-from',
   'redirect-to',
   'add-slash',
@@ -206,8 +207,7 @@ export function parseClientSubnet(text: string): string {
 function readRoute(text: string): HttpRoute {
   const [target = '', ...options] = splitWords(text)
   const [address, port] = splitAtEquals(target)
-  // A stored route may have the name of a newer option, as in `compress=80`.
-  const isOption = routeOptions.has(address) && !(newerOptions.has(address) && /^\d+$/.test(port ?? ''))
+  const isOption = routeOptions.has(address) && !(optionsWithoutNumber.has(address) && /^\d+$/.test(port ?? ''))
   if (isOption || (port === undefined && familyOf(address.split('/', 1)[0] ?? '') !== 0))
     throw invalid('a route begins with NAME[/PATH]=PORT, and a comma ends it: separate its options by spaces')
   if (port === undefined) throw invalid('write NAME[/PATH]=PORT with the port of the tasks, as in app.example.com=3000')

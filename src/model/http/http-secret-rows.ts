@@ -6,10 +6,7 @@ export const certificateKeyPrefix = 'certificate/'
 export const usersKeyPrefix = 'users/'
 /** The value is a text. */
 export const acmeThumbprintKey = 'acme-thumbprint'
-/**
- * Followed by a name whose certificate is not from ACME, so that its challenges go to its tasks. The rows list these
- * names and not the ordered ones, because an older leader sends neither, and its orders have to succeed.
- */
+/** Followed by a name whose certificate is not from ACME, so that its challenges go to its tasks. */
 export const notOrderedKeyPrefix = 'not-ordered/'
 
 export interface CertificateRow {

@@ -41,7 +41,7 @@ export function parseSchedule(text: string, { allowsSeconds = false } = {}): Sch
   const needsBothDays = [fields.at(-3), fields.at(-1)].some((field) => field?.startsWith('*'))
   let schedule: Schedule | undefined
   try {
-    // Older releases stored schedules such as February 30 with a step of weekdays, and ran them on those weekdays.
+    // If both never match, as February 30 and a step of weekdays, either one is enough.
     schedule = scheduleFor(needsBothDays) ?? (needsBothDays ? scheduleFor(false) : undefined)
   } catch (thrown) {
     throw refuse(`${messageOf(thrown).replace(/^CronPattern: |\.$/g, '')}: ${forms}`)

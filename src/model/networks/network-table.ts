@@ -62,9 +62,7 @@ export interface NetworkService {
   /** Empty on networks without IPv6, and on the ingress network. */
   virtualIpv6: string
   aliases: string[]
-  /** Read them with `publishedPortsOf`. */
   ports: PortConfig[]
-  whole?: { ports: PortConfig[] }
   /** Whether clients prefer tasks on their own node. */
   preferLocal: boolean
   /** Published TCP ports (ingress mode) whose connections start with a PROXY protocol v2 header. */

@@ -144,28 +144,3 @@ export function standInsFor(ports: readonly PortConfig[]): PortConfig[] {
 }
 
 const numberOf = ({ publishedPort, protocol }: PortConfig): string => `${publishedPort}/${protocol}`
-
-/** Ports on their way to a node. */
-export interface SentPorts {
-  ports: PortConfig[]
-  /** Set if some are private. */
-  whole?: { ports: PortConfig[] }
-}
-
-/**
- * An agent of 0.4.0 would drop `access` and open the port to all. So `ports` has a private port without its number, which
- * is enough to serve other nodes' connections, and none in host mode. Wide ports also have their stand-ins there.
- */
-export function toSentPorts(ports: PortConfig[]): SentPorts {
-  if (!ports.some(({ access }) => access)) return { ports }
-  const closed = ports.flatMap(({ access, ...port }) => {
-    if (!access) return [port]
-    return port.publishMode === 'ingress' ? [{ ...port, publishedPort: 0 }] : []
-  })
-  return { ports: [...closed, ...standInsFor(ports)], whole: { ports } }
-}
-
-/** The published ports of a task's endpoint or a service's row, with their addresses and allowed subnets. */
-export function publishedPortsOf(sent: SentPorts | undefined): PortConfig[] {
-  return sent?.whole?.ports ?? sent?.ports ?? []
-}

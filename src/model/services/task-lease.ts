@@ -13,9 +13,6 @@ export interface LeaseTerms {
   stopEarlyMs: number
 }
 
-/** Older nodes have no leases. */
-export const leasesSince = '0.6.0'
-
 /** For the fence of an automatic failover. It outlasts an election, and a node's search for another manager. */
 export const failoverLease: LeaseTerms = { durationMs: 30_000, stopEarlyMs: 6_000 }
 

@@ -21,7 +21,7 @@ export interface QuotedValue {
 
 /**
  * Turns a value of a Compose file into a template, in which only the parts with the fields of a task are filled in.
- * `{{.Task.Slot}}/{{ title }}` becomes `{{.Task.Slot}}/{{"{{"}} title }}`, which nodes of every release understand.
+ * `{{.Task.Slot}}/{{ title }}` becomes `{{.Task.Slot}}/{{"{{"}} title }}`.
  */
 export function quoteForeignBraces(value: string): QuotedValue {
   if (!value.includes('{{')) return { template: value, hasUnknownField: false }

@@ -1,17 +1,10 @@
 import { hasActivity } from './activity.js'
-import { isJobMode, isUpdateOver, mayStart, type Service, type ServiceSpec, type Worked } from '../service.js'
+import { isJobMode, mayStart, type Service, type ServiceSpec } from '../service.js'
 import { isStopped } from './stop.js'
 
 export interface ServiceVersion {
   spec: ServiceSpec
   specVersion: number
-}
-
-/** A manager of 0.2.0 drops the record. It takes a version for good unless its update is still open. */
-export function workedOf(service: Service): Worked {
-  if (service.worked) return service.worked
-  const isOpen = service.canary !== undefined || !isUpdateOver(service.updateStatus?.state)
-  return { current: !isOpen && !hasActivity(service, 'held'), previous: true }
 }
 
 /**
@@ -29,7 +22,7 @@ export function fallbackOf(service: Service): ServiceVersion | undefined {
   // A user has stopped that version, perhaps so that it does not run beside the new one's migration.
   if (isStopped({ spec, ...(service.runs && { runs: service.runs }) })) return undefined
   if (isHeld && service.startOrder?.wasStopped) return undefined
-  const { current, previous } = workedOf(service)
+  const { current, previous } = service.worked
   // A version that is allowed to start, but has had no occasion yet, is better than one that is not.
   const isBetter = previous || (isHeld && mayStart(service, specVersion))
   return isBetter && !current ? { spec, specVersion } : undefined

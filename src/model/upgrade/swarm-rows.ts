@@ -1,4 +1,11 @@
 import type { Converters } from './converter.js'
+import { withWholePorts } from './sent-ports.js'
+import { upgradeService } from './service-row.js'
+import { upgradeTask } from './task-row.js'
 
 /** Nodes, services, tasks and the swarm's other objects. */
-export const swarmRows: Converters = {}
+export const swarmRows: Converters = {
+  service: upgradeService,
+  task: upgradeTask,
+  networkService: withWholePorts,
+}

@@ -1,6 +1,6 @@
 /*
  * The one place that knows what earlier releases have stored. Every row passes through it where it is decoded: from the
- * Raft log, a snapshot, a swarm backup or a stack's backup. The log is replicated and backups are kept for months, so a
+ * Raft log, a snapshot, a backup or a leader's message. The log is replicated and backups are kept for months, so a
  * migration at start would not do.
  *
  * A converter is pure, and returns a row of today as it is. The release before this one must read its result correctly,
@@ -14,7 +14,10 @@ import { swarmRows } from './swarm-rows.js'
 
 const converters: Converters = { ...swarmRows, ...stackRows, ...dataRows, ...backupRows }
 
-/** `table` is one of the store, or `stackDescription` or `catalogRecord` for the records of a repository. */
+/**
+ * `table` is one of the store, `stackDescription` or `catalogRecord` for the records of a repository, or `networkService`
+ * for a row of a network's table.
+ */
 export function upgradeRow<Row extends object>(table: string, row: Row): Row {
   return (converters[table]?.(row as never) ?? row) as Row
 }

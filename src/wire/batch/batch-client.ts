@@ -22,7 +22,7 @@ export interface BatchClientDeps {
   clock: Clock
   /** Starts the call that carries the batches. */
   open: () => Stream
-  /** Makes a call by itself, for a manager of a release without batches. */
+  /** Makes a call by itself, for a manager that refuses batches. */
   callAlone: (path: string, request: Uint8Array, options: TransportOptions) => Promise<Uint8Array>
 }
 

@@ -27,7 +27,7 @@ export interface BatchedAnswer {
 export const exchangePath = methodPath('skep.v1.Batches', 'exchange')
 /** A batch with more calls is refused. */
 export const batchCallsMax = 1_000
-/** A manager that takes only calls by themselves is asked again after this time, because it may have been upgraded. */
+/** A manager that takes only calls by themselves is asked again after this time. */
 export const retryBatchingAfterMs = 60_000
 export const callBatchCodec = envelopeCodec<{ calls: BatchedCall[] }>(skep.v1.CallBatch)
 export const answerBatchCodec = envelopeCodec<{ answers: BatchedAnswer[] }>(skep.v1.AnswerBatch)

@@ -45717,7 +45717,7 @@ export namespace skep {
             keyName: string;
 
             /** VerifiedSignIn issuerVersion. */
-            issuerVersion?: (number|null);
+            issuerVersion: number;
 
             /**
              * Creates a new VerifiedSignIn instance using the specified properties.

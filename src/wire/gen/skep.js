@@ -70232,15 +70232,7 @@ export const skep = $root.skep = (() => {
             VerifiedSignIn.prototype.names = $util.emptyArray;
             VerifiedSignIn.prototype.publicKeyPem = "";
             VerifiedSignIn.prototype.keyName = "";
-            VerifiedSignIn.prototype.issuerVersion = null;
-
-            let $oneOfFields;
-
-            // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(VerifiedSignIn.prototype, "_issuerVersion", {
-                get: $util.oneOfGetter($oneOfFields = ["issuerVersion"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
+            VerifiedSignIn.prototype.issuerVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             VerifiedSignIn.create = function(properties) {
                 return new VerifiedSignIn(properties);
@@ -70264,7 +70256,7 @@ export const skep = $root.skep = (() => {
                     writer.uint32(34).string(message.publicKeyPem);
                 if (message.keyName != null && message.keyName !== "")
                     writer.uint32(42).string(message.keyName);
-                if (message.issuerVersion != null)
+                if (message.issuerVersion != null && (typeof message.issuerVersion === "object" ? message.issuerVersion.low || message.issuerVersion.high : message.issuerVersion !== 0))
                     writer.uint32(48).uint64(message.issuerVersion);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -70340,8 +70332,10 @@ export const skep = $root.skep = (() => {
                     case 6: {
                             if (wireType !== 0)
                                 break;
-                            message.issuerVersion = reader.uint64();
-                            message._issuerVersion = "issuerVersion";
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.issuerVersion = value;
+                            else
+                                delete message.issuerVersion;
                             continue;
                         }
                     }

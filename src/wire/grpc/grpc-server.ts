@@ -110,7 +110,7 @@ export class GrpcServer implements AsyncDisposable {
       'grpc.max_send_message_length': messageBytesMax,
       // Statistics of the library that nobody reads.
       'grpc.enable_channelz': 0,
-      // A follower of an earlier release forwards each stream of its agents as a stream of HTTP/2.
+      // A follower that does not multiplex forwards each stream of its agents as a stream of HTTP/2.
       'grpc.max_concurrent_streams': 16_384,
       // Clients check their connections themselves. This only frees the connections of clients that are gone.
       'grpc.keepalive_time_ms': 300_000,

@@ -25,7 +25,7 @@ export interface MultiplexClientDeps {
   clock: Clock
   /** Starts the call that carries the streams. */
   open: () => Carrier
-  /** Opens a stream by itself, for a manager of a release that does not multiplex. */
+  /** Opens a stream by itself, for a manager that does not multiplex. */
   callAlone: (path: string, request: Uint8Array, options: TransportOptions) => AsyncIterable<Uint8Array>
 }
 

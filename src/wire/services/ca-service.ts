@@ -17,7 +17,7 @@ export interface IssueNodeCertificateRequest {
   csrPem: string
   token: string
   availability: Availability | ''
-  /** The node's release of skep. Release 0.1.0 does not send it. */
+  /** The node's release of skep. A node that does not send it is refused as outdated. */
   release?: string
 }
 

@@ -52,6 +52,7 @@ import {
   volumeCodec,
   volumeMoveCodec,
 } from '../encoding/object-codecs.js'
+import { rowCodec, rowsCodec, upgradeRows, upgradingCodec } from '../encoding/row-codec.js'
 import { restoreCodec } from '../encoding/restore-codec.js'
 import { emptyCodec, serverStream, service, unary, type CallerRole, type Handlers } from '../service-table.js'
 import type { BackupDrill } from '#model/backups/backup-drill.js'
@@ -88,6 +89,13 @@ const refCodec = codec<RefRequest>(skep.v1.RefRequest)
 const get = <T>(object: Codec<T>) => unary(refCodec, object, managers, readOnly)
 const actOnRef = unary(refCodec, emptyCodec, managers)
 const invitationCodec = codec<{ invitation: string }>(skep.v1.InvitationResponse)
+const drillCodec = rowCodec<BackupDrill>('backupDrill', skep.v1.BackupDrill)
+const grantsCodec = upgradingCodec<{ records: StackGrants[] }>(skep.v1.GrantList, (list) => {
+  list.records = upgradeRows('stackGrants', list.records)
+})
+const alertsCodec = upgradingCodec<AlertOverview>(skep.v1.AlertOverview, (overview) => {
+  overview.silences = upgradeRows('alertSilence', overview.silences)
+})
 
 const warningsCodec = codec<{ warnings: string[]; notices: string[] }>(skep.v1.ServiceWarnings)
 /** A `Service` and its `ServiceWarnings`, one after the other. Each decoder skips the fields of the other message. */
@@ -116,13 +124,13 @@ export const controlService = service('Control', {
     managers,
   ),
 
-  listNodes: serverStream(emptyCodec, codec<ListPart<Node>>(skep.v1.NodesPart), managers, readOnly),
+  listNodes: serverStream(emptyCodec, rowsCodec<Node>('node', skep.v1.NodesPart), managers, readOnly),
   getNode: get(nodeCodec),
   updateNode: unary(codec<UpdateRequest<NodeSpec>>(skep.v1.UpdateNodeRequest), nodeCodec, managers),
   removeNode: unary(codec<{ ref: string; force: boolean }>(skep.v1.RemoveNodeRequest), emptyCodec, managers),
   readmitNode: unary(codec<RefRequest>(skep.v1.RefRequest), emptyCodec, managers),
 
-  listServices: serverStream(emptyCodec, codec<ListPart<Service>>(skep.v1.ServicesPart), managers, readOnly),
+  listServices: serverStream(emptyCodec, rowsCodec<Service>('service', skep.v1.ServicesPart), managers, readOnly),
   getService: get(serviceCodec),
   createService: unary(
     codec<{ spec: ServiceSpec; deployed: string[] }>(skep.v1.CreateServiceRequest),
@@ -156,7 +164,7 @@ export const controlService = service('Control', {
 
   listTasks: serverStream(
     codec<TaskSelection>(skep.v1.ListTasksRequest),
-    codec<ListPart<Task>>(skep.v1.TasksPart),
+    rowsCodec<Task>('task', skep.v1.TasksPart),
     managers,
     readOnly,
   ),
@@ -190,9 +198,9 @@ export const controlService = service('Control', {
     managers,
     readOnly,
   ),
-  listGrants: unary(emptyCodec, codec<{ records: StackGrants[] }>(skep.v1.GrantList), managers, readOnly),
-  requestDrill: unary(refCodec, codec<BackupDrill>(skep.v1.BackupDrill), managers),
-  getDrill: get(codec<BackupDrill>(skep.v1.BackupDrill)),
+  listGrants: unary(emptyCodec, grantsCodec, managers, readOnly),
+  requestDrill: unary(refCodec, drillCodec, managers),
+  getDrill: get(drillCodec),
   holdStack: unary(codec<{ stack: string; reason?: string | undefined }>(skep.v1.HoldRequest), emptyCodec, managers),
   switchServices: unary(codec<StopRequest>(skep.v1.StopRequest), emptyCodec, managers),
   setMaintenance: unary(
@@ -229,7 +237,12 @@ export const controlService = service('Control', {
   ),
 
   moveVolume: unary(codec<MoveRequest>(skep.v1.MoveVolumeRequest), volumeMoveCodec, managers),
-  listVolumeMoves: serverStream(emptyCodec, codec<ListPart<VolumeMove>>(skep.v1.VolumeMovesPart), managers, readOnly),
+  listVolumeMoves: serverStream(
+    emptyCodec,
+    rowsCodec<VolumeMove>('volumeMove', skep.v1.VolumeMovesPart),
+    managers,
+    readOnly,
+  ),
   cancelVolumeMove: unary(refCodec, volumeMoveCodec, managers),
   rebalance: unary(emptyCodec, emptyCodec, managers),
   planRebalance: unary(emptyCodec, codec<RebalancePlan>(skep.v1.RebalancePlan), managers, readOnly),
@@ -254,7 +267,7 @@ export const controlService = service('Control', {
   promoteVolume: unary(codec<PromotionRequest>(skep.v1.PromotionRequest), volumeMoveCodec, managers),
   planDrain: unary(refCodec, codec<{ moves: PlannedMove[] }>(skep.v1.DrainPlan), managers, readOnly),
 
-  listUsers: serverStream(emptyCodec, codec<ListPart<User>>(skep.v1.UsersPart), managers, readOnly),
+  listUsers: serverStream(emptyCodec, rowsCodec<User>('user', skep.v1.UsersPart), managers, readOnly),
   createUser: unary(codec<NewUser>(skep.v1.NewUser), invitationCodec, managers),
   inviteUser: unary(codec<InvitationRequest>(skep.v1.InvitationRequest), invitationCodec, managers),
   updateUser: unary(codec<UserChange>(skep.v1.UserChange), emptyCodec, managers),
@@ -267,7 +280,7 @@ export const controlService = service('Control', {
   renewKey: unary(codec<KeyRef>(skep.v1.KeyRef), codec<UserKey>(skep.v1.UserKey), managers),
   noteKeyUse: unary(codec<KeyRef>(skep.v1.KeyRef), emptyCodec, managers),
 
-  listIssuers: serverStream(emptyCodec, codec<ListPart<Issuer>>(skep.v1.IssuersPart), managers, readOnly),
+  listIssuers: serverStream(emptyCodec, rowsCodec<Issuer>('issuer', skep.v1.IssuersPart), managers, readOnly),
   addIssuer: unary(codec<IssuerSpec>(skep.v1.Issuer), emptyCodec, managers),
   updateIssuer: unary(
     codec<{ spec: IssuerSpec; version: number }>(skep.v1.IssuerUpdate),
@@ -280,7 +293,7 @@ export const controlService = service('Control', {
   signIn: unary(codec<VerifiedSignIn>(skep.v1.VerifiedSignIn), codec<SignedIn>(skep.v1.SignedIn), managers),
   refuseSignIn: unary(codec<RefusedSignIn>(skep.v1.RefusedSignIn), emptyCodec, managers),
 
-  getAlerts: unary(emptyCodec, codec<AlertOverview>(skep.v1.AlertOverview), managers, readOnly),
+  getAlerts: unary(emptyCodec, alertsCodec, managers, readOnly),
   addAlertChannel: unary(codec<AlertChannelSpec>(skep.v1.AlertChannelSpec), emptyCodec, managers),
   removeAlertChannel: actOnRef,
   testAlertChannel: actOnRef,
@@ -290,24 +303,24 @@ export const controlService = service('Control', {
     managers,
   ),
 
-  listNetworks: serverStream(emptyCodec, codec<ListPart<Network>>(skep.v1.NetworksPart), managers, readOnly),
+  listNetworks: serverStream(emptyCodec, rowsCodec<Network>('network', skep.v1.NetworksPart), managers, readOnly),
   getNetwork: get(networkCodec),
   createNetwork: unary(codec<CreateRequest<NetworkSpec>>(skep.v1.CreateNetworkRequest), networkCodec, managers),
   removeNetwork: actOnRef,
 
-  listSecrets: serverStream(emptyCodec, codec<ListPart<Secret>>(skep.v1.SecretsPart), managers, readOnly),
+  listSecrets: serverStream(emptyCodec, rowsCodec<Secret>('secret', skep.v1.SecretsPart), managers, readOnly),
   getSecret: get(secretCodec),
   createSecret: unary(codec<CreateRequest<SecretSpec>>(skep.v1.CreateSecretRequest), secretCodec, managers),
   updateSecret: unary(codec<UpdateFileRequest<SecretSpec>>(skep.v1.UpdateSecretRequest), secretCodec, managers),
   removeSecret: actOnRef,
 
-  listConfigs: serverStream(emptyCodec, codec<ListPart<Config>>(skep.v1.ConfigsPart), managers, readOnly),
+  listConfigs: serverStream(emptyCodec, rowsCodec<Config>('config', skep.v1.ConfigsPart), managers, readOnly),
   getConfig: get(configCodec),
   createConfig: unary(codec<CreateRequest<ConfigSpec>>(skep.v1.CreateConfigRequest), configCodec, managers),
   updateConfig: unary(codec<UpdateFileRequest<ConfigSpec>>(skep.v1.UpdateConfigRequest), configCodec, managers),
   removeConfig: actOnRef,
 
-  listVolumes: serverStream(emptyCodec, codec<ListPart<Volume>>(skep.v1.VolumesPart), managers, readOnly),
+  listVolumes: serverStream(emptyCodec, rowsCodec<Volume>('volume', skep.v1.VolumesPart), managers, readOnly),
   getVolume: get(volumeCodec),
   createVolume: unary(codec<{ spec: VolumeSpec }>(skep.v1.CreateVolumeRequest), volumeCodec, managers),
   updateVolume: unary(codec<UpdateRequest<VolumeSpec>>(skep.v1.UpdateVolumeRequest), volumeCodec, managers),

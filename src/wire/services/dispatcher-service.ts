@@ -7,10 +7,12 @@ import type { Node, NodeDescription } from '#model/node.js'
 import type { Config, Secret } from '#model/secret.js'
 import type { ServiceNeeds } from '#model/services/service-needs.js'
 import type { Task, TaskStatus } from '#model/task.js'
+import { upgradeRow } from '#model/upgrade/upgrade-row.js'
 import type { VolumeAssignment } from '#model/volume.js'
 import { codec } from '../encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'
 import { networkCodec } from '../encoding/object-codecs.js'
+import { upgradingCodec } from '../encoding/row-codec.js'
 import { shareEncoding } from '../encoding/shared-messages.js'
 import { emptyCodec, serverStream, service, unary, type CallerRole } from '../service-table.js'
 
@@ -205,16 +207,28 @@ export interface ReportDataPathRequest {
 // Every node gets these of all others.
 for (const type of [skep.v1.NetworkPeer, skep.v1.NetworkEndpoint, skep.v1.NetworkService]) shareEncoding(type)
 
+const sessionCodec = upgradingCodec<SessionMessage>(skep.v1.SessionMessage, (message) => {
+  if (message.node) message.node = upgradeRow('node', message.node)
+})
+const assignmentsCodec = upgradingCodec<AssignmentsMessage>(skep.v1.AssignmentsMessage, ({ changes }) => {
+  for (const { assignment } of changes) {
+    if (assignment.task) assignment.task = upgradeRow('task', assignment.task)
+    if (assignment.secret) assignment.secret = upgradeRow('secret', assignment.secret)
+    if (assignment.config) assignment.config = upgradeRow('config', assignment.config)
+  }
+})
+const networksCodec = upgradingCodec<NetworksMessage>(skep.v1.NetworksMessage, ({ changes }) => {
+  for (const change of changes) {
+    if (change.network) change.network = upgradeRow('network', change.network)
+    if (change.service) change.service = upgradeRow('networkService', change.service)
+  }
+})
+
 const nodes: readonly CallerRole[] = ['worker', 'manager']
 
 /** Served by the leader. Other managers forward the calls to it. The node is the one in the caller's certificate. */
 export const dispatcherService = service('Dispatcher', {
-  session: serverStream(
-    codec<SessionRequest>(skep.v1.SessionRequest),
-    codec<SessionMessage>(skep.v1.SessionMessage),
-    nodes,
-    { frequent: true },
-  ),
+  session: serverStream(codec<SessionRequest>(skep.v1.SessionRequest), sessionCodec, nodes, { frequent: true }),
   heartbeat: unary(
     codec<HeartbeatRequest>(skep.v1.HeartbeatRequest),
     codec<HeartbeatResponse>(skep.v1.HeartbeatResponse),
@@ -225,21 +239,13 @@ export const dispatcherService = service('Dispatcher', {
   updateDescription: unary(codec<UpdateDescriptionRequest>(skep.v1.UpdateDescriptionRequest), emptyCodec, nodes, {
     readOnly: true,
   }),
-  assignments: serverStream(
-    codec<AssignmentsRequest>(skep.v1.AssignmentsRequest),
-    codec<AssignmentsMessage>(skep.v1.AssignmentsMessage),
-    nodes,
-    { frequent: true },
-  ),
+  assignments: serverStream(codec<AssignmentsRequest>(skep.v1.AssignmentsRequest), assignmentsCodec, nodes, {
+    frequent: true,
+  }),
   updateTaskStatus: unary(codec<UpdateTaskStatusRequest>(skep.v1.UpdateTaskStatusRequest), emptyCodec, nodes, {
     frequent: true,
   }),
-  networks: serverStream(
-    codec<NetworksRequest>(skep.v1.NetworksRequest),
-    codec<NetworksMessage>(skep.v1.NetworksMessage),
-    nodes,
-    { frequent: true },
-  ),
+  networks: serverStream(codec<NetworksRequest>(skep.v1.NetworksRequest), networksCodec, nodes, { frequent: true }),
   acknowledgeNetworks: unary(codec<AcknowledgeNetworksRequest>(skep.v1.AcknowledgeNetworksRequest), emptyCodec, nodes, {
     readOnly: true,
     frequent: true,

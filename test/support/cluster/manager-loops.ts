@@ -208,7 +208,7 @@ export class TestManager implements AsyncDisposable {
     await this.store.update((tx) => {
       const old = tx.get('service', name)
       if (!old) throw new Error(`no service ${name}`)
-      const { updateStatus: _, worked: _unknown, ...rest } = old
+      const { updateStatus: _, ...rest } = old
       const jobStatus = old.jobStatus && {
         jobIteration: old.jobStatus.jobIteration + 1,
         lastExecutionMs: this.clock.nowMs(),
@@ -216,6 +216,7 @@ export class TestManager implements AsyncDisposable {
       tx.update('service', {
         ...rest,
         spec: change(old.spec),
+        worked: { current: false, previous: true },
         previousSpec: old.spec,
         previousSpecVersion: old.specVersion,
         specVersion: Math.max(old.specVersion, old.previousSpecVersion ?? 0) + 1,

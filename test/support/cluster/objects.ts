@@ -25,7 +25,13 @@ export function serviceSpec(name: string, over: Partial<ServiceSpec> = {}): Serv
 }
 
 export function service(id: string, over: Partial<New<Service>> = {}): New<Service> {
-  return { id: id as ServiceId, spec: serviceSpec(id), specVersion: 0, ...over }
+  return {
+    id: id as ServiceId,
+    spec: serviceSpec(id),
+    specVersion: 0,
+    worked: { current: true, previous: true },
+    ...over,
+  }
 }
 
 export function task(id: string, over: Partial<New<Task>> = {}): New<Task> {

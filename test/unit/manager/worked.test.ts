@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { sleepLoop } from '#manager/activities/sleep/sleep-loop.js'
 import { wakeService } from '#manager/specs/sleep-phase.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
+import { upgradeService } from '#model/upgrade/service-row.js'
 import type { Control } from '#model/control.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
 import { questions } from '#model/questions/questions.js'
@@ -296,11 +297,11 @@ describe('the last version that worked', () => {
     assert.deepEqual(swarm.running, ['v2'])
   })
 
-  it('is taken from the previous spec if a manager of 0.2.0 has dropped the record', async () => {
+  it('is taken from the previous spec for a service that was stored without the record', async () => {
     await using swarm = await Swarm.with({ ...sleeps, ...afterApi })
     await swarm.deployWithBadApi(withImage('v2'))
     const { worked: _, ...older } = swarm.web
-    await swarm.manager.store.update((tx) => tx.update('service', older))
+    await swarm.manager.store.update((tx) => tx.update('service', upgradeService(older)))
     await swarm.update(withImage('v3'))
     assert.deepEqual(await swarm.wake(), ['v1'])
   })

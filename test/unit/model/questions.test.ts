@@ -1,12 +1,10 @@
 import { strict as assert } from 'node:assert'
-import { explainFailure, noSessionError } from '#manager/dispatcher/node-questions.js'
-import { kindOf, messageOf, notFound, StatusError } from '#base/errors.js'
-import type { Node } from '#model/node.js'
+import { noSessionError } from '#manager/dispatcher/node-questions.js'
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import { ask, nothing, type AskNode, type Question } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { noAnswers } from '#test/support/cluster/asked-nodes.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
-import { node } from '#test/support/cluster/objects.js'
 
 const id = `sha256:${'a'.repeat(64)}`
 const settings = '"settings":{"schedule":"@daily","repository":"/r","keep":0,"credentialsFrom":"s"}'
@@ -254,25 +252,5 @@ describe('a question to a node', () => {
     assert.equal(await askAfter(questions.copyRestore, late, late), 'answered after 3')
     assert.equal(await askAfter(questions.emptyRestore, ...repeated(late)), 'late after 11')
     assert.equal(await askAfter(questions.keepImage, late), 'late after 1')
-  })
-
-  it('says what to upgrade if the node is too old for it', () => {
-    const old = { ...node('n1'), description: { hostname: 'n1', engineVersion: '0.3.0' } } as Node
-    const known = [{ kind: 'volume-move', since: '0.4.0' }, { kind: 'csi' }]
-    const explain = (thrown: Error, kind: string): string =>
-      messageOf(
-        explainFailure(
-          thrown,
-          old,
-          known.find((one) => one.kind === kind),
-        ),
-      )
-    const refusal = new StatusError('unsupported', 'refused')
-    assert.equal(
-      explain(refusal, 'volume-move'),
-      'node n1 runs skep 0.3.0, and the question volume-move needs 0.4.0: upgrade it',
-    )
-    assert.equal(explain(refusal, 'csi'), 'refused')
-    assert.equal(explain(notFound('gone'), 'volume-move'), 'gone')
   })
 })

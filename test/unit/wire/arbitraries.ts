@@ -95,15 +95,11 @@ const platform = declared(nodeSchema.platform)
 const resources = declared(resourcesSchema)
 const generic = record<GenericResource>({ kind: text, value: text, count: integer }, 'value', 'count')
 const port = declared(serviceSchema.portConfig)
-const endpoint = record<Endpoint>(
-  {
-    spec: declared(serviceSchema.endpointSpec),
-    ports: list(port),
-    virtualIps: list(record<Endpoint['virtualIps'][number]>({ networkId: text, address: text })),
-    whole: record({ ports: list(port) }),
-  },
-  'whole',
-)
+const endpoint = record<Endpoint>({
+  spec: declared(serviceSchema.endpointSpec),
+  ports: list(port),
+  virtualIps: list(record<Endpoint['virtualIps'][number]>({ networkId: text, address: text })),
+})
 const taskSpec = declared(serviceSchema.taskSpec)
 const serviceSpec = declared(serviceSchema.serviceSpec)
 const ipam = record<NonNullable<NetworkSpec['ipam']>>({
@@ -315,7 +311,6 @@ export const anyService = record<Service>(
   'stopWait',
   'excused',
   'rollouts',
-  'worked',
   'rollbackVersion',
   'specChangedAtMs',
   'newPaths',

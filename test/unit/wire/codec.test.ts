@@ -3,19 +3,12 @@ import fc from 'fast-check'
 import type { Codec } from '#wire/encoding/codec.js'
 import { codec } from '#wire/encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'
-import {
-  clusterCodec,
-  configCodec,
-  networkCodec,
-  nodeCodec,
-  secretCodec,
-  serviceCodec,
-  taskCodec,
-  volumeCodec,
-} from '#wire/encoding/object-codecs.js'
+import { clusterCodec, configCodec, networkCodec, secretCodec, volumeCodec } from '#wire/encoding/object-codecs.js'
 import { storeChangeCodec } from '#manager/store/wire-codec.js'
 import type { PlannedPromotion } from '#model/data/volume-move.js'
-import type { TaskStatus } from '#model/task.js'
+import type { Node } from '#model/node.js'
+import type { Service } from '#model/service.js'
+import type { Task, TaskStatus } from '#model/task.js'
 import {
   anyCluster,
   anyConfig,
@@ -28,6 +21,10 @@ import {
   anyVolume,
 } from './arbitraries.js'
 
+// Random rows may look like old ones, so these codecs convert none.
+const nodeCodec = codec<Node>(skep.v1.Node)
+const serviceCodec = codec<Service>(skep.v1.Service)
+const taskCodec = codec<Task>(skep.v1.Task)
 const taskStatusCodec = codec<TaskStatus>(skep.v1.TaskStatus)
 
 describe('a codec', () => {

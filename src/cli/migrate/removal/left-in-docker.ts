@@ -75,7 +75,7 @@ function checkPluginVolumes({ contents, skep }: HostSurvey, { lost }: Verdict): 
 function checkWithoutDockerd({ host, facts, contents }: HostSurvey, { lost, unknown, note }: Verdict): void {
   const { Dockerd: dockerd, Stored: stored } = facts
   const root = facts.DockerRoot.Path
-  for (const other of facts.OtherRoots ?? [])
+  for (const other of facts.OtherRoots)
     unknown.push(`Docker's directory ${other} was not examined. Name it with --docker-root, or remove it.`)
   if (contents.State === 'silent') unknown.push(`Docker has not answered at ${host.socket}. Restart it, or stop it.`)
   else if (dockerd === 'running') unknown.push(`dockerd runs, but not at ${host.socket}. Name its socket with --from.`)

@@ -191,20 +191,15 @@ describe('an IPAM plugin of a swarm', () => {
     assert.deepEqual(swarm.addresses('web'), ['10.88.0.5', '10.88.0.6', '10.88.0.7', '10.88.0.8'])
   })
 
-  it('cannot be passed over by a leader of an older release, whose loss of the leases is mended', async () => {
+  it('cannot be passed over by the built-in allocator', async () => {
     await using swarm = await Swarm.start()
     await swarm.addNetwork('lan')
     await swarm.addService('web', 'lan', 2)
     await swarm.manager.stop()
     const { store, clock } = swarm.manager
-    const older = new Allocations(undefined)
-    older.restore(store.view(), clock, nullLogger)
-    assert.throws(() => older.ipam.allocate('lan', 'task:new', 0), /no address is free/)
-    const { leases, ...rest } = must(store.view().get('network', 'lan'), 'it is there')
-    await store.update((tx) => tx.update('network', rest))
-    swarm.plugin = new AddressPlugin()
-    await swarm.elect()
-    assert.deepEqual(store.view().get('network', 'lan')?.leases, leases)
+    const builtIn = new Allocations(undefined)
+    builtIn.restore(store.view(), clock, nullLogger)
+    assert.throws(() => builtIn.ipam.allocate('lan', 'task:new', 0), /no address is free/)
   })
 
   for (const end of ['before the plugin hears it', 'and is only deposed', 'after the plugin has acted'] as const) {

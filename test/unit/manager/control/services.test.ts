@@ -1,7 +1,6 @@
 import { strict as assert } from 'node:assert'
-import type { ServiceId, NodeId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
-import { node, serviceSpec, task } from '#test/support/cluster/objects.js'
+import { node, service, serviceSpec, task } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './fixture.js'
 
 describe('the control API for services', () => {
@@ -28,7 +27,7 @@ describe('the control API for services', () => {
         ['aa2', 'two'],
         ['b', 'aa'],
       ] as const) {
-        tx.create('service', { id: id as ServiceId, spec: serviceSpec(name), specVersion: 0 })
+        tx.create('service', service(id, { spec: serviceSpec(name) }))
       }
     })
     assert.equal((await control.getService('aa')).id, 'b')

@@ -8,7 +8,7 @@ import { servicesOf } from '#manager/dispatcher/network-rows.js'
 import { privatePortFaults } from '#manager/monitoring/problems/port-faults.js'
 import { isTaskDirty, newTask } from '#manager/orchestrator/task-factory.js'
 import type { Actor } from '#model/access/actor.js'
-import { allowSuffix, portName, publishedPortsOf, toSentPorts } from '#model/networks/port-access.js'
+import { allowSuffix, portName } from '#model/networks/port-access.js'
 import { parsePrivatePorts, pendingPortsLabel, privatePortsLabel } from '#model/networks/private-port-label.js'
 import { serviceSpec, type PortConfig, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
@@ -175,8 +175,6 @@ describe('private ports in the managers', () => {
     await openPending()
     assert.deepEqual(ports(), ['0.0.0.0:80/tcp', '[::]:80/tcp', '0.0.0.0:81/tcp', '127.0.0.1:90/tcp'])
     assert.equal(service().spec.labels[proxy], 'v2')
-    const sent = toSentPorts(service().spec.endpoint?.ports ?? []).ports
-    assert.deepEqual(shown(sent.filter(({ publishedPort }) => publishedPort !== 0)), ['80/tcp', '81/tcp'])
   })
 
   it('warn of an address that no node has, until that changes', async () => {
@@ -186,7 +184,7 @@ describe('private ports in the managers', () => {
     assert.deepEqual(faults(), [])
   })
 
-  it('reach nodes in a form that an older agent does not open', async () => {
+  it('reach nodes with their addresses', async () => {
     const { deploy, service, store, ids, clock } = await start()
     await deploy(withPorts([json(80)], { [pendingPortsLabel]: '127.0.0.1:1:1, 127.0.0.1:2:2 mode=host' }))
     const spec = service().spec.endpoint ?? assert.fail()
@@ -198,11 +196,7 @@ describe('private ports in the managers', () => {
     const set = new AssignmentSet('m1')
     set.reset(store.view())
     for (const sent of [servicesOf({ ...service(), endpoint })[0], set.take()[0]?.assignment.task?.endpoint]) {
-      assert.deepEqual(
-        sent?.ports.map((one) => `${one.publishedPort} ${one.publishMode}`),
-        ['0 ingress', '80 ingress'],
-      )
-      assert.deepEqual(publishedPortsOf(sent), spec.ports)
+      assert.deepEqual(sent?.ports, spec.ports)
     }
   })
 })

@@ -78,18 +78,13 @@ describe('the steps of a task in the log', () => {
     assert.deepEqual([swarm.lastActions(), swarm.agreed()?.meta.createdAtMs], [['update'], swarm.clock.nowMs()])
   })
 
-  it('have the whole task if it has a field that a manager may have lost while it ran 0.1.0', async () => {
+  it("keep a task's attempts and its node's restarts", async () => {
     const swarm = await startSwarm()
-    await swarm.change((old) => ({ ...old, attempts: 2 }))
-    await swarm.change(running)
-    assert.deepEqual(swarm.lastActions(), ['update'])
-  })
-
-  it('have the whole task if its status has such a field, also when the status stays', async () => {
-    const swarm = await startSwarm()
+    await swarm.change((old) => ({ ...old, attempts: 1 }))
     await swarm.change((old) => ({ ...old, status: { ...old.status, restarts: 2 } }))
     await swarm.change((old) => ({ ...old, desiredState: TaskState.shutdown }))
-    assert.deepEqual(swarm.lastActions(), ['update'])
+    const { attempts, status } = must(swarm.agreed(), 'the task is there')
+    assert.deepEqual([swarm.lastActions(), attempts, status.restarts], [['progress'], 1, 2])
   })
 
   it('build on steps that are not committed yet', async () => {
