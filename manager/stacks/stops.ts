@@ -9,7 +9,6 @@ import { checkMayDeploy } from '../specs/access/refusal.js'
 import { checkServiceAccess } from '../specs/access/services.js'
 import { startService, stopService } from '../specs/stops.js'
 import type { Origin } from '../specs/write-spec.js'
-import { useRelease } from '../store/releases.js'
 import type { WriteTx } from '../store/store.js'
 
 /** Stops or starts services of a stack, all or none. Those that are as asked already stay as they are. */
@@ -33,7 +32,6 @@ function start(tx: WriteTx, service: Service, actor: Actor): void {
   if (!service.stop && givenUp.length === 0) return
   // A grant may have been revoked meanwhile.
   checkServiceAccess(tx, actor, service.spec, service)
-  useRelease(tx, stopsSince, stopFeature)
   for (const task of givenUp) tx.update('task', { ...task, stop: {} })
   startService(tx, service)
 }

@@ -84,12 +84,3 @@ export function checkNodeMayManage(tx: ReadTx, node: Node | undefined): void {
 export function managerReleaseMin(tx: ReadTx): string {
   return releaseMinOf(tx.list('cluster')[0])
 }
-
-export function managersBefore(tx: ReadTx, release: string): Node[] {
-  if (isAtLeast(managerReleaseMin(tx), release)) return []
-  return tx.list('node').filter((node) => isManager(node) && !runsAtLeast(node, release))
-}
-
-export function useRelease(tx: WriteTx, release: string, _feature: string): void {
-  raiseReleaseMin(tx, release)
-}

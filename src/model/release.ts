@@ -7,8 +7,6 @@
 import type { Cluster } from './cluster.js'
 import type { Node } from './node.js'
 
-export const firstRelease = '0.1.0'
-
 /** The number of this release. It equals the version in `package.json`. */
 export const currentRelease = '0.7.0'
 

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { parse } from 'yaml'
-import { currentRelease, firstRelease, isAtLeast } from '#model/release.js'
+import { currentRelease, isAtLeast } from '#model/release.js'
 import { pageUpdates } from '../../scripts/manual-tables.js'
 import { formatReleaseTable, generatedTable, parseRows } from '../../scripts/markdown-table.js'
 import { readBlocks, readSteps } from '../support/manual/console-page.js'
@@ -124,7 +124,7 @@ describe('the manual', () => {
           .replaceAll(/^```console.*?^```/gms, '')
           .replace(generatedTable, (table) => table.replaceAll(/[\d.]+ \|$/gm, ''))
         const versions = text.match(/(?<![\d.])\d+\.\d+\.\d+(?!\.?\d)/g) ?? []
-        return versions.filter((version) => isAtLeast(version, firstRelease) && isAtLeast(currentRelease, version))
+        return versions.filter((version) => isAtLeast(version, '0.1.0') && isAtLeast(currentRelease, version))
       },
     )
   })

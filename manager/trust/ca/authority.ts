@@ -1,12 +1,12 @@
 import { anySignal } from '#base/abort.js'
 import { CallLimit } from '#base/call-limit.js'
 import { delay, type Clock } from '#base/clock.js'
-import { StatusError } from '#base/errors.js'
+import { conflict, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Cluster } from '#model/cluster.js'
 import type { NodeId } from '#model/ids.js'
 import { Availability, CertificateState, NodeRole, NodeState, type Node, type NodeCertificate } from '#model/node.js'
-import { currentRelease } from '#model/release.js'
+import { currentRelease, outdatedRemedy } from '#model/release.js'
 import { readCsr } from '#pki/csr.js'
 import { parseJoinToken, sameToken } from '#pki/join-token.js'
 import type { CallContext, Caller, Handlers } from '#wire/service-table.js'
@@ -89,7 +89,7 @@ export class Authority {
   /** Adds a new node. The token is checked again within the transaction, because it may have been rotated. */
   private admit(
     role: NodeRole,
-    { csrPem, token, availability, release = '0.0.0' }: IssueNodeCertificateRequest,
+    { csrPem, token, availability, release }: IssueNodeCertificateRequest,
     address: string,
   ): Promise<string> {
     if (availability !== '' && !(availability in Availability)) {
@@ -99,6 +99,7 @@ export class Authority {
     return this.deps.store.update((tx) => {
       const cluster = tx.list('cluster')[0]
       if (!cluster || roleOfToken(cluster, token) !== role) throw staleToken()
+      if (release === undefined) throw conflict(`this node's skep is too old for this swarm: ${outdatedRemedy}`)
       if (role === NodeRole.manager) checkMayManage(tx, release, 'this node')
       else checkMayRun(release, 'this node')
       tx.create('node', {

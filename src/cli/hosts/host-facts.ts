@@ -8,6 +8,8 @@ import type { RemoteHost } from './remote-host.js'
 /** Where a host keeps the installed package, and the one before it as the way back. */
 export const packageCache = '/var/cache/skep'
 
+export const keptPackagePath = (version: string): string => `${packageCache}/skep_${version}.deb`
+
 /** The result of a read-only inspection of a host over ssh. */
 export interface HostFacts {
   /** Such as `Debian GNU/Linux 13 (trixie)`. */
@@ -27,6 +29,7 @@ export interface HostFacts {
   sudoUser: string
   /** dpkg's word for skep's package, such as `installed` or `half-configured`. Empty without the package. */
   packageState: string
+  packageVersion: string
   /** The paths in `packageCache`. */
   keptPackages: readonly string[]
   hasSwarmFiles: boolean
@@ -57,7 +60,7 @@ ${versionLines.join('\n')}
 # The df of uutils has no -m.
 df -Pk /usr /var | awk 'NR > 1 { printf "free %d\\n", $4 / 1024 }'
 echo "user $SUDO_USER"
-dpkg-query -W -f 'package \${db:Status-Status}\\n' skep
+dpkg-query -W -f 'package \${db:Status-Status}\\ninstalled \${Version}\\n' skep
 for path in ${packageCache}/skep_*.deb; do [ -f "$path" ] && echo "kept $path"; done
 [ -e /var/lib/skep/swarm/state.json ] && echo "swarm skep"
 docker=$(sed -n 's/.*"data-root" *: *"\\([^"]*\\)".*/\\1/p' /etc/docker/daemon.json)
@@ -103,6 +106,7 @@ export function parseFacts(output: string): HostFacts {
     freeMib: one('free') === '' ? undefined : Math.min(...all('free').map(Number)),
     sudoUser: one('user'),
     packageState: one('package').replace(/^(?:not-installed|config-files)$/, ''),
+    packageVersion: one('installed'),
     keptPackages: all('kept'),
     hasSwarmFiles: all('swarm').includes('skep'),
     isInDockerSwarm: all('swarm').includes('docker'),

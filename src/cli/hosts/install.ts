@@ -1,5 +1,5 @@
 import type { Context } from '../context.js'
-import { packageCache } from './host-facts.js'
+import { keptPackagePath, packageCache } from './host-facts.js'
 import { report } from './one-at-a-time.js'
 import type { ExaminedHost, Package } from './packages.js'
 
@@ -31,7 +31,7 @@ logged() {
 }
 is_half_installed() { dpkg-query --status skep 2>/dev/null | grep -Eq '^Status: .* (half-|unpacked)'; }
 apt_install() {
-  logged apt-get install -qy --install-recommends --no-remove -o DPkg::Lock::Timeout=300 \\
+  logged apt-get install -qy --install-recommends --no-remove --allow-downgrades -o DPkg::Lock::Timeout=300 \\
     -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confold "$@"
 }
 `
@@ -64,8 +64,6 @@ fi
 mv new.deb "skep_$1.deb"
 [ "$1" = "$2" ] || find . -name 'skep_*.deb' ! -name "skep_$1.deb" ! -name "skep_$2.deb" -delete`
 
-export const keptPackagePath = (version: string): string => `${packageCache}/skep_${version}.deb`
-
 /** Copies the package to the host, and downloads what it depends on. Nothing is installed yet. */
 export async function stagePackage(
   context: Context,
@@ -76,14 +74,15 @@ export async function stagePackage(
   await host.run(stageScript, [sha256], content)
 }
 
-/** Installs the staged package, which restarts skepd. Containers keep running. */
+/** Installs the staged package, which restarts skepd. Containers keep running. The package of `before` is kept. */
 export async function installPackage(
   context: Pick<Context, 'stdout'>,
   { name, host, facts }: ExaminedHost,
   { version, sha256 }: Package,
+  before = facts.info?.ServerVersion ?? '',
 ): Promise<void> {
   report(context, name, `installing skep ${version}`)
-  await host.run(installScript, [version, facts.info?.ServerVersion ?? '', sha256])
+  await host.run(installScript, [version, before, sha256])
 }
 
 /** Whether the host runs this very package. Two builds of a clone may have the same version. */

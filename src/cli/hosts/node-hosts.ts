@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto'
 import { findLoginError, LoginError } from '#client/config/contexts/login-error.js'
 import { listAddresses, sshLabel } from '#client/ssh-addresses.js'
 import type { Node } from '#model/engine-api/swarm.js'
@@ -36,7 +37,7 @@ export async function reachNode(context: Context, node: Node, connectedId: strin
       const host = new RemoteHost(context, url)
       await host.checkLogin()
       // A name or a private address may lead to another machine from here.
-      if ((await host.api.system.info()).Swarm?.NodeID === id) return { id, name: nameOf(node), node, host }
+      if ((await readNodeId(host)) === id) return { id, name: nameOf(node), node, host }
       failures.push(`${url}: this host is not the node`)
     } catch (thrown) {
       if (thrown instanceof InterruptedError) throw thrown
@@ -46,4 +47,18 @@ export async function reachNode(context: Context, node: Node, connectedId: strin
   }
   const remedy = `If it has another address, run "skep node update --label-add ${sshLabel}=ssh://USER@HOST ${id}".`
   throw new LoginError(['cannot reach it as root', ...failures, remedy].join('\n'), isRefused)
+}
+
+const readCertificate = `root=$(sed -n 's/.*"data-root" *: *"\\([^"]*\\)".*/\\1/p' /etc/skep/daemon.json 2>/dev/null)
+cat "\${root:-/var/lib/skep}/swarm/certificates/swarm-node.crt" 2>/dev/null || true`
+
+/** A host whose daemon does not start is known by its certificate. */
+async function readNodeId(host: RemoteHost): Promise<string | undefined> {
+  try {
+    return (await host.api.system.info()).Swarm?.NodeID
+  } catch (thrown) {
+    const pem = await host.run(readCertificate)
+    if (pem === '') throw thrown
+    return /^CN=(.*)$/m.exec(new X509Certificate(pem).subject)?.[1]
+  }
 }

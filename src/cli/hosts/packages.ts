@@ -8,9 +8,10 @@ import { flag } from '#base/flags.js'
 import { architectures } from '#model/hosts/host-versions.js'
 import { currentRelease } from '#model/release.js'
 import { execOk } from '#sys/exec.js'
+import { readAtMost } from '#base/streams.js'
 import type { Context } from '../context.js'
 import { warn, type Faults } from './faults.js'
-import type { HostFacts } from './host-facts.js'
+import { keptPackagePath, type HostFacts } from './host-facts.js'
 import { listInstallFaults, listInstallWarnings } from './install-checks.js'
 import type { RemoteHost } from './remote-host.js'
 
@@ -52,6 +53,7 @@ export class Packages {
     const reader = hosts.find(({ facts }) => facts.programs.has('apt-get'))?.host
     for (const path of paths) {
       await faults.attempt(`--package ${path}`, async () => {
+        if (/^\d+\.\d+\.\d+$/.test(path)) return packages.addKept(path, hosts)
         const content = readPackage(path)
         if (!reader) return
         const fields = await reader.run('dpkg-deb --field /dev/stdin', [], content.subarray(0, headBytes))
@@ -108,6 +110,19 @@ export class Packages {
     return must(this.known.get(facts.architecture), 'the package was named or made')
   }
 
+  /** Hosts keep the package that an upgrade has replaced. One of each architecture gives it to the others. */
+  private async addKept(version: string, hosts: readonly ExaminedHost[]): Promise<void> {
+    const path = keptPackagePath(version)
+    const keepers = hosts.filter(({ facts }) => facts.keptPackages.includes(path))
+    if (keepers.length === 0) throw invalid(`no host has ${path}: name the file of that package instead`)
+    const tooLarge = (): Error => invalid(`${path} is too large for a package of skep: name a file instead`)
+    for (const { host, facts } of keepers) {
+      if (this.known.has(facts.architecture)) continue
+      const session = (await host.start(['cat', path])).end() as AsyncIterable<Buffer>
+      this.add(facts.architecture, version, checkPackage(await readAtMost(session, packageBytesMax, tooLarge)))
+    }
+  }
+
   private add(architecture: string, version: string, content: Buffer): void {
     this.known.set(architecture, { version, content, sha256: createHash('sha256').update(content).digest('hex') })
   }
@@ -116,12 +131,16 @@ export class Packages {
 /** In a clone, this program is `dist/skep`. */
 const locateInClone = (path: string): string => join(dirname(fileURLToPath(import.meta.url)), '..', path)
 
-/** Reads a file in the format of deb(5): an ar archive of three or more members, each after a header of 60 bytes. */
+const remedy = 'name a .deb file of "npm run package"'
+
 function readPackage(path: string): Buffer {
   const found = statSync(path, { throwIfNoEntry: false })
-  const remedy = 'name a .deb file of "npm run package"'
   if (!found) throw invalid(`the file does not exist: ${remedy}`)
-  const content = found.isFile() && found.size <= packageBytesMax ? readFileSync(path) : undefined
+  return checkPackage(found.isFile() && found.size <= packageBytesMax ? readFileSync(path) : undefined)
+}
+
+/** The format is that of deb(5): an ar archive of three or more members, each after a header of 60 bytes. */
+function checkPackage(content: Buffer | undefined): Buffer {
   if (content?.toString('latin1', 0, 21) !== '!<arch>\ndebian-binary')
     throw invalid(`it is not a Debian package: ${remedy}`)
   let end = 8

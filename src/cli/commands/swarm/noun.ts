@@ -14,7 +14,7 @@ import { openRestoreSource } from './restore-source.js'
 import { resume } from './resume.js'
 import { joinToken, leave, unlock, unlockKey, unlockKeyText, update } from './tokens.js'
 import { initOnHost } from './init-host.js'
-import { upgrade } from './upgrade.js'
+import { upgrade } from './upgrade/verb.js'
 import { warnOfCronjobZone } from './cronjob-flags.js'
 import { applySwarmFlags, swarmSpecFlags } from './spec-flags.js'
 
