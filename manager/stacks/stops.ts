@@ -1,7 +1,7 @@
 import { invalid, notFound } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import type { Service } from '#model/service.js'
-import { stopFeature, stopsSince, type StopRequest } from '#model/services/stop.js'
+import { type StopRequest } from '#model/services/stop.js'
 import { checkServiceCount } from '#model/stacks/stack.js'
 import { stackOf } from './rules/members.js'
 import { listGivenUp } from '../orchestrator/stopped.js'

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { readFacts } from '#cli/hosts/host-facts.js'
@@ -33,10 +33,10 @@ describe('bare hosts, managed over ssh', function () {
   before(async function () {
     const sshd = backupToolOrSkip(this, 'sshd')
     if (!existsSync('/usr/bin/apt-get')) skipWithout(this, 'apt-get', 'use Debian or Ubuntu')
-    if (!isInHistory('0.5.0')) skipBecause(this, 'the upgrade from 0.5.0 needs the git history: git fetch --unshallow')
+    if (!isInHistory('0.6.0')) skipBecause(this, 'the upgrade from 0.6.0 needs the git history: git fetch --unshallow')
     lab = await Lab.create({ hosts: 4 })
     ssh = await SshHosts.create(lab, sshd)
-    older = `--package=${await ssh.makePackage(`the "old" one's $(file).deb`, '0.5.0', await earlierDaemon('0.5.0'))}`
+    older = `--package=${await ssh.makePackage(`the "old" one's $(file).deb`, '0.6.0', await earlierDaemon('0.6.0'))}`
     newer = `--package=${await ssh.makePackage('new.deb', currentRelease, builtDaemon)}`
   })
   afterEach(async function () {
@@ -188,7 +188,7 @@ describe('bare hosts, managed over ssh', function () {
     await lab.host(1).skep('node', 'update', '--label-rm=skep.ssh', 'h4')
   })
 
-  it('stops an upgrade at a failure with a way back that works, and then ends it with the same tasks', async () => {
+  it('stops an upgrade at a failure, and takes it back or finishes it with one command and the same tasks', async () => {
     const images = join(lab.folder, 'images.tar')
     writeFileSync(images, await busyboxArchive([{ name: 'busybox:latest', command: ['sleep', '9999'] }]))
     for (const host of lab.hosts) await host.skep('load', '-i', images)
@@ -208,25 +208,25 @@ describe('bare hosts, managed over ssh', function () {
     const listTasks = async (): Promise<string[]> => (await converged(lab.host(1), 'web', 4)).map(({ ID }) => ID).sort()
     const tasks = await listTasks()
     const restarted: string[] = []
-    ssh.beforeRestart = ({ name }) => assert.notEqual(restarted.push(name), 2, 'the service cannot start')
+    // The second host is left without a daemon, so only its certificate tells which node it is.
+    ssh.beforeRestart = async (host) => {
+      if (restarted.push(host.name) !== 2) return
+      symlinkSync(host.dataRoot, ssh.path(host, 'var/lib/skep'))
+      await host.stop()
+      throw new Error('the service cannot start')
+    }
     const said = await laptop(1, 'swarm', 'upgrade', newer)
     const [upgraded = '', failed = '', ...others] = restarted
     assert.deepEqual(others, [])
-    assert.match(
-      said,
-      new RegExp(`Backed up [^]*Stopped at ${failed}: [^]*Not upgraded yet: h\\d, h4.\nTo continue, find`),
+    assert.match(said, new RegExp(`Backed up [^]*Stopped at ${failed}: [^]*Not changed yet: h4, h\\d.\nFind the cause`))
+    const [finish = '', back = ''] = [/^To finish, .*/m, /^To go back, .*/m].map((line) => line.exec(said)?.[0])
+    await followAdvice(onLaptop, back, 'advice.ts: swarm upgrade --package')
+    assert.deepEqual(restarted, [upgraded, failed, failed, upgraded])
+    assert.deepEqual(
+      await listNodes('{{.EngineVersion}} {{.Status}}'),
+      lab.hosts.map(({ name }) => `${name} 0.6.0 Ready`),
     )
-
-    const back = /To go back, run "(.*?)"/.exec(said)?.[1] ?? 'false'
-    await lab.outside.runOk('ssh', [failed, back], { env: ssh.env })
-    const key = await eventually('the swarm answers', () =>
-      lab.host(Number(upgraded[1])).skep('swarm', 'unlock-key', '-q'),
-    )
-    await lab.outside.runOk('ssh', [failed, 'skep swarm unlock'], { env: ssh.env, input: key })
-    await eventually('the manager is back', async () => {
-      const rows = (await listNodes('{{.Status}} {{.ManagerStatus}}')).join()
-      return !/Down|Unknown|Unreachable/.test(rows)
-    })
+    assert.deepEqual(await listTasks(), tasks)
 
     const unplaceable = 'service create -d --name=broken --constraint=node.hostname==none --no-resolve-image busybox'
     await lab.host(1).skep(...unplaceable.split(' '))
@@ -234,10 +234,10 @@ describe('bare hosts, managed over ssh', function () {
       await laptop(1, 'swarm', 'upgrade', newer, '--timeout=1s'),
       /Nothing was changed.*\n {2}service broken: it runs 0 of 1 tasks/,
     )
-    await laptop(0, 'swarm', 'upgrade', newer, '--allow-degraded=broken')
+    await followAdvice(onLaptop, finish, 'advice.ts: swarm upgrade --package', { add: ['--allow-degraded=broken'] })
     await lab.host(1).skep('service', 'rm', 'broken')
-    assert.equal(restarted.lastIndexOf(upgraded), 0)
-    assert.equal(restarted.indexOf('h4'), 5)
+    // The worker comes before the last manager.
+    assert.deepEqual([restarted.length, restarted.indexOf('h4')], [8, 6])
     assert.deepEqual(
       await listNodes('{{.EngineVersion}}'),
       lab.hosts.map(({ name }) => `${name} ${currentRelease}`),
@@ -247,7 +247,7 @@ describe('bare hosts, managed over ssh', function () {
     const backups = readdirSync(join(lab.outside.folder, 'skep-config/backups'))
     assert.deepEqual(
       backups.map((name) => name.split('-')[1]),
-      ['0.5.0', '0.5.0'],
+      ['0.6.0', '0.6.0'],
     )
   })
 
@@ -258,7 +258,19 @@ describe('bare hosts, managed over ssh', function () {
 
   it('leaves an upgraded swarm alone, and refuses an older package', async () => {
     assert.doesNotMatch(await laptop(0, 'swarm', 'upgrade', newer), /Backed up|installing/)
-    assert.match(await laptop(1, 'swarm', 'upgrade', older), /h1: it runs skep \S+, which is newer than 0.5.0/)
+    assert.match(await laptop(1, 'swarm', 'upgrade', older), /its managers cannot go back from \S+ to 0.6.0/)
+  })
+
+  it('passes over a node that is down, and upgrades it when it is back', async () => {
+    await lab.host(4).downgrade(await earlierDaemon('0.6.0'))
+    const hasRows = (row: string) => async () => (await listNodes('{{.EngineVersion}} {{.Status}}')).includes(row)
+    await eventually('it has gone back', hasRows('h4 0.6.0 Ready'))
+    await lab.host(4).stop()
+    await eventually('it is down', hasRows('h4 0.6.0 Down'), { timeoutMs: 400_000, everyMs: 1_000 })
+    assert.match(await laptop(0, 'swarm', 'upgrade', newer), /except those that are down: h4\. Run this command again/)
+    await lab.host(4).restart()
+    await eventually('it is back', hasRows('h4 0.6.0 Ready'))
+    assert.match(await laptop(0, 'swarm', 'upgrade', newer), /^Upgrading h4 to[^]*All nodes run skep \S+\.\n/m)
   })
 
   it('changes no host for a package that skips a release', async () => {

@@ -1,137 +1,220 @@
 import { strict as assert } from 'node:assert'
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { messageOf } from '#base/errors.js'
+import { currentRelease } from '#model/release.js'
 import { allWell, leaderOf } from '../../lab/faults.js'
-import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
 import type { Lab } from '../../lab/lab.js'
-import type { LabHost } from '../../lab/lab-host.js'
-import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
-import { FailedUpdates } from '../../support/releases/failed-updates.js'
+import type { LabHost, Outcome } from '../../lab/lab-host.js'
+import { containerIds, converged, printLogs, startSwarm, updateState } from '../../lab/swarm.js'
 import { ReceiverServers } from '../../support/alerts/alert-receivers.js'
-import { addLabUser } from '../../support/hosts/lab-users.js'
+import { Writer } from '../../support/clusters/writer.js'
 import { eventually } from '../../support/eventually.js'
+import { addLabUser } from '../../support/hosts/lab-users.js'
+import { KeptConnection } from '../../support/http/http-load.js'
+import { earlierCommand, earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { FailedUpdates } from '../../support/releases/failed-updates.js'
 import { skipBecause } from '../../support/skip.js'
 
+const previous = '0.6.0'
+
+/** A web server that appends the query of each request for /cgi-bin/add to /lines. */
+const serveJournal = `mkdir -p /data/cgi-bin && cd /data && touch lines && cat > cgi-bin/add <<'END'
+#!/bin/sh
+echo "$$QUERY_STRING" >> /data/lines && printf 'Content-Type: text/plain\\r\\n\\r\\nwritten'
+END
+chmod +x cgi-bin/add && exec httpd -f -p 80`
+
+const quick = { image: 'busybox', pull_policy: 'never', stop_signal: 'SIGKILL' }
+const shopOf = (word: string): object => ({
+  services: {
+    journal: {
+      ...quick,
+      command: ['sh', '-c', serveJournal],
+      ports: ['8090:80'],
+      volumes: ['data:/data'],
+      deploy: { labels: { 'skep.http': 'shop.localhost=80' }, placement: { constraints: ['node.role==worker'] } },
+    },
+    idle: {
+      ...quick,
+      command: 'sleep 10000',
+      environment: { WORD: word },
+      deploy: { update_config: { monitor: '100ms' } },
+    },
+  },
+  volumes: { data: {} },
+})
+
 /** Each test goes on with the swarm of the one before. */
-describe('a stack on two managers and a worker that are upgraded from 0.5.0', function () {
-  this.timeout(180_000)
+describe(`a stack under a writer, on two managers and a worker that are upgraded from ${previous}`, function () {
+  this.timeout(240_000)
+  this.bail(true)
   let lab: Lab
-  let first: LabHost
-  let second: LabHost
+  let [leader, follower, worker] = [] as unknown as [LabHost, LabHost, LabHost]
   let receivers: ReceiverServers
   let failures: FailedUpdates
+  let writer: Writer
+  let visitors: KeptConnection[] = []
+  const lostRequests: string[] = []
+
+  async function runPrevious(host: LabHost, ...words: string[]): Promise<Outcome> {
+    const [node = '', ...command] = await earlierCommand(previous)
+    return host.run(node, [...command, '-H', `unix://${host.socketPath}`, ...words], { timeoutMs: 200_000 })
+  }
+  function deployWords(word: string): string[] {
+    const file = join(lab.folder, 'shop/compose.yml')
+    mkdirSync(dirname(file), { recursive: true })
+    writeFileSync(file, JSON.stringify(shopOf(word)))
+    return ['deploy', '--yes', '-f', file, 'shop']
+  }
+  function assertEnds({ code, stdout, stderr }: Outcome, expected: number, text = /^/): void {
+    assert.equal(code, expected, stdout + stderr)
+    assert.match(stdout + stderr, text)
+  }
+  const listContainers = async (): Promise<string[]> =>
+    (await Promise.all(lab.hosts.map((host) => containerIds(host)))).flat().sort()
+  const readWord = (): Promise<string> => leader.skep('service', 'exec', 'shop_idle', 'printenv', 'WORD')
+  const readWayBack = (): Promise<string> => follower.skep('info', '-f', '{{.Swarm.Skep.OldestRelease.Release}}')
+
+  async function replaceDaemon(host: LabHost, daemon?: string[]): Promise<void> {
+    const before = await listContainers()
+    await (daemon ? host.downgrade(daemon) : host.upgrade())
+    const release = daemon ? previous : currentRelease
+    await eventually(
+      `${host.name} reports ${release}`,
+      async () =>
+        (await follower.skep('node', 'inspect', '-f', '{{.Description.Engine.EngineVersion}}', host.name)) === release,
+      { timeoutMs: 60_000 },
+    )
+    await allWell(follower, 60_000)
+    await writer.waitForWrites(6)
+    assert.deepEqual(await listContainers(), before)
+  }
+
+  /** Both commands and Docker's scale and restart a service, and none of them changes it. */
+  async function assertOnlyKeepsRunning(through: LabHost, older: string): Promise<void> {
+    const refusal = new RegExp(`takes no new or changed service while ${older} still runs? skep ${previous}`)
+    assertEnds(await through.tryDocker('service', 'update', '-d', '--env-add', 'A=b', 'shop_idle'), 1, refusal)
+    assertEnds(await through.trySkep('service', 'create', '-d', '--no-resolve-image', 'busybox'), 1, refusal)
+    await through.docker('service', 'scale', '-d', 'shop_idle=3')
+    assertEnds(await runPrevious(through, 'service', 'scale', '-d', 'shop_idle=2'), 0)
+    await through.skep('service', 'scale', '-d', 'shop_idle=1')
+    const [old] = await converged(through, 'shop_idle', 1)
+    await through.skep('service', 'restart', 'shop_idle')
+    await updateState(through, 'shop_idle', 'completed')
+    assert.notEqual((await converged(through, 'shop_idle', 1))[0]?.ID, old?.ID)
+    await eventually('the old tasks have ended', async () => {
+      const names = await Promise.all(lab.hosts.map((host) => host.skep('ps', '-q', '--filter', 'name=shop_idle')))
+      return names.join(' ').trim().split(/\s+/).length === 1
+    })
+  }
 
   before(async function () {
-    if (!isInHistory('0.5.0')) skipBecause(this, 'the upgrade from 0.5.0 needs the git history: git fetch --unshallow')
+    if (!isInHistory(previous)) skipBecause(this, 'the previous release needs the git history: git fetch --unshallow')
     this.timeout(600_000)
-    lab = await startSwarm({ hosts: 3, managers: 2, flags: ['--alert-delay=1s'], daemon: await earlierDaemon('0.5.0') })
-    first = await leaderOf(lab, lab.host(1))
-    second = lab.host(first === lab.host(1) ? 2 : 1)
-    writeFileSync(
-      join(lab.folder, 'shop.yml'),
-      `services:
-  web:
-    image: busybox
-    command: httpd -f -h /
-    stop_signal: SIGKILL
-    ports: ["8090:80"]
-    secrets: [key]
-    deploy: {mode: global, update_config: {parallelism: 0, monitor: 100ms}}
-secrets: {key: {file: ./key}}
-`,
+    lab = await startSwarm({
+      hosts: 3,
+      managers: 2,
+      flags: ['--alert-delay=1s'],
+      daemon: await earlierDaemon(previous),
+    })
+    leader = await leaderOf(lab, lab.host(1))
+    follower = lab.host(leader === lab.host(1) ? 2 : 1)
+    worker = lab.host(3)
+    assertEnds(await runPrevious(leader, ...deployWords('first')), 0)
+    receivers = new ReceiverServers(lab.outside)
+    const mail = await receivers.startMail()
+    await leader.skep('alert', 'add', 'ops', mail.url)
+    failures = new FailedUpdates(await addLabUser(leader, 'guest', 'viewer'), mail)
+    await failures.provoke(leader, worker, 'stored')
+    visitors = lab.hosts.map((host) => new KeptConnection(lab.outside, host, 'shop.localhost'))
+    for (const visitor of visitors) await eventually('the route answers', () => visitor.send('/lines').then(() => true))
+    // Rows go through the published port and the route of each host in turn.
+    const write = async (number: number): Promise<void> => {
+      const [path, visitor] = [`/cgi-bin/add?${number}`, visitors[number % 3] as KeptConnection]
+      const port = `http://${visitor.to.ipv4}:8090${path}`
+      assert.equal(number % 2 === 0 ? await visitor.send(path, '') : (await lab.outside.http(port)).body, 'written')
+    }
+    writer = new Writer(
+      (number) =>
+        write(number).catch((thrown: unknown) => {
+          lostRequests.push(`${number}: ${messageOf(thrown)}`)
+          throw thrown
+        }),
+      50,
     )
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)
   })
   after(async () => {
+    await writer?.[Symbol.asyncDispose]()
+    for (const visitor of visitors) visitor[Symbol.dispose]()
     await receivers?.[Symbol.asyncDispose]()
     await lab?.close()
   })
 
-  const deploy = async (host: LabHost, key: string): Promise<void> => {
-    writeFileSync(join(lab.folder, 'key'), key)
-    const file = join(lab.folder, 'shop.yml')
-    await host.skep('stack', 'deploy', '-q', '--detach=false', '--resolve-image', 'never', '-c', file, 'shop')
-    await waitForKey(key)
-  }
-  const waitForKey = async (key: string): Promise<void> => {
-    for (const host of lab.hosts) {
-      const isServed = async (): Promise<boolean> =>
-        (await lab.outside.http(`http://${host.ipv4}:8090/run/secrets/key`)).body === key
-      await eventually(`${host.name} serves ${key}`, isServed)
-    }
-  }
-  const taskIds = async (): Promise<string[]> => (await converged(second, 'shop_web', 3)).map(({ ID }) => ID).sort()
-  const causes = (): Promise<string> => second.skep('stack', 'history', '--format', '{{.Cause}}', 'shop')
-  const events = (host: LabHost, filter: string): Promise<string> =>
-    host.skep('events', '--since', '1h', '--until', '0s', '--filter', filter)
-
-  it('is deployed by the new client', () => deploy(first, 'old'))
-
-  it('has updates beside it that fail under the old release', async () => {
-    receivers = new ReceiverServers(lab.outside)
-    const mail = await receivers.startMail()
-    await first.skep('alert', 'add', 'ops', mail.url)
-    failures = new FailedUpdates(await addLabUser(first, 'guest', 'viewer'), mail)
-    await failures.provoke(first, lab.host(3), 'stored')
+  it('is shown by the new command, which deploys nothing before the upgrade', async () => {
+    assert.match((await leader.trySkep('status', 'shop')).stdout, /shop/)
+    assertEnds(await leader.trySkep(...deployWords('second')), 1, /Upgrade the swarm with "skep swarm upgrade"/)
   })
 
-  it('is deployed through either manager while only one is upgraded', async () => {
-    await second.upgrade()
-    await allWell(second, 60_000)
-    await deploy(second, 'through the new')
-    await deploy(first, 'through the old')
-    await failures.assertToldBy(second)
-  })
-
-  it('is deployed under a new leader, which stores nothing that rules out its downgrade', async () => {
+  it('keeps running under the previous leader, and takes no new spec through the upgraded manager', async () => {
+    await replaceDaemon(follower)
     // Either manager may win the election after a restart.
-    while ((await leaderOf(lab, second)) !== second) {
-      await first.restart()
-      await allWell(second, 60_000)
-    }
-    await deploy(first, 'under the new')
-    await second.skep('service', 'create', '-d', '--name', 'stuck', '--constraint', 'node.labels.a==b', 'busybox')
-    await eventually('doctor names it', async () => (await first.trySkep('doctor')).stdout.includes('stuck'))
-    await second.skep('service', 'rm', 'stuck')
-    for (const host of [first, second])
-      await eventually('it has the events', async () => /create.*remove/s.test(await events(host, 'service=stuck')))
-    await failures.provoke(second, lab.host(3), 'reported')
-    await failures.provoke(second, second, 'new')
-    for (const host of [first, second]) await failures.assertToldBy(host)
-    await second.downgrade(await earlierDaemon('0.5.0'))
-    await allWell(second, 60_000)
-    await second.upgrade()
-    await allWell(second, 60_000)
+    while ((await leaderOf(lab, follower)) !== leader) await replaceDaemon(follower)
+    assertEnds(await follower.trySkep(...deployWords('second')), 1, /Finish the upgrade with "skep swarm upgrade"/)
+    await assertOnlyKeepsRunning(follower, `${leader.name}.* h3`)
+    await failures.assertToldBy(follower)
   })
 
-  it('keeps its tasks and its history when the last manager is upgraded', async () => {
-    const before = [await taskIds(), await causes()]
-    await first.upgrade()
-    await allWell(second, 60_000)
-    assert.deepEqual([await taskIds(), await causes()], before)
-    assert.match(await events(second, 'type=node'), /version.old=0\.5\.0/)
+  it('keeps running under a new leader, which stores nothing that rules out going back', async () => {
+    const old = await earlierDaemon(previous)
+    while ((await leaderOf(lab, follower)) !== follower) await replaceDaemon(leader, old)
+    assertEnds(await runPrevious(leader, ...deployWords('second')), 1, /takes no new or changed service/)
+    await assertOnlyKeepsRunning(leader, `${leader.name}.* h3`)
+    for (const host of [leader, follower]) await failures.assertToldBy(host)
+    assert.equal(await readWayBack(), previous)
+    await replaceDaemon(follower, old)
+    assert.equal(await readWord(), 'first')
+    await replaceDaemon(follower)
   })
 
-  it('tells the failures of both releases after the upgrade, and resolves their alerts', async () => {
-    await failures.assertToldBy(first)
-    await failures.resolve(first)
+  it('cannot go back after the last manager, and still waits for the worker', async () => {
+    await replaceDaemon(leader)
+    await eventually('the way back is closed', async () => (await readWayBack()) === currentRelease)
+    assertEnds(await leader.trySkep(...deployWords('second')), 1, /while h3 still runs skep/)
+    await assertOnlyKeepsRunning(leader, 'h3')
+    await leader.skep('stack', 'snapshot', 'shop')
   })
 
-  it('is rolled back, also on the old worker', async () => {
-    await second.skep('stack', 'rollback', '-q', '--detach=false', 'shop')
-    await waitForKey('through the old')
-    assert.match(await causes(), /deploy\nrollback$/)
+  it('is deployed by the new command once all nodes are upgraded, and not by the previous one', async () => {
+    await replaceDaemon(worker)
+    for (const words of [deployWords('second'), ['stack', 'deploy', '-c', deployWords('second')[3] ?? '', 'shop']])
+      assertEnds(await runPrevious(leader, ...words), 1, new RegExp(`Install skep ${currentRelease} on this computer`))
+    assertEnds(await runPrevious(leader, 'stack', 'ps', 'shop'), 0, /shop_idle/)
+    assert.equal(await readWord(), 'first')
+    assertEnds(await leader.trySkep(...deployWords('second')), 0)
+    assert.equal(await readWord(), 'second')
   })
 
-  it('lets the old worker become a manager of a swarm that the new release has created', async () => {
-    const old = lab.host(3)
-    for (const host of [old, first]) await host.skep('swarm', 'leave', '--force')
-    await first.skep('swarm', 'init', '--advertise-addr', first.ipv4)
-    const token = await first.skep('swarm', 'join-token', '-q', 'manager')
-    await old.skep('swarm', 'join', '--token', token, `${first.ipv4}:2377`)
-    await old.skep('config', 'create', 'by-the-old', join(lab.folder, 'key'))
-    assert.equal(await first.skep('config', 'ls', '--format', '{{.Name}}'), 'by-the-old')
+  it('has lost no request and no row', async () => {
+    await writer[Symbol.asyncDispose]()
+    console.log(`acknowledged writes: ${writer.acknowledged.size}`)
+    assert.deepEqual(lostRequests, [])
+    const { body } = await lab.outside.http(`http://${worker.ipv4}:8090/lines`)
+    assert.deepEqual(body.trim().split('\n').map(Number), [...writer.acknowledged.keys()])
+  })
+
+  it('is rolled back to the revision of the previous release by a program with the previous library', async () => {
+    const library = join(dirname((await earlierCommand(previous))[1] ?? ''), 'client.mjs')
+    const { connect } = (await import(library)) as typeof import('#library/main.js')
+    await (await connect({ host: `unix://${leader.socketPath}` })).stacks.rollback('shop')
+    await eventually('it runs', async () => (await readWord()) === 'first', { timeoutMs: 60_000 })
+  })
+
+  it('tells the failures that the previous release has stored, and resolves their alerts', async () => {
+    await failures.assertToldBy(leader)
+    await failures.resolve(leader)
   })
 })

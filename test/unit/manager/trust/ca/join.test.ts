@@ -168,7 +168,7 @@ describe('a node that joins a swarm', () => {
     assert.equal(authority.store.view().list('node').length, 3)
   })
 
-  it('is refused with an outdated release, and as a manager with one that lacks a feature in use', async () => {
+  it('is refused with an outdated release, and as a manager with the previous one once the upgrade has ended', async () => {
     const connection = scope.use(joiningConnection(authority.address, authority.cluster.rootCa.certPem, systemClock))
     const { csrPem } = await createCsr()
     const joinAs = (token: string, release?: string): Promise<unknown> =>
@@ -179,17 +179,17 @@ describe('a node that joins a swarm', () => {
         ...(release && { release }),
       })
     for (const token of [authority.tokens.manager, authority.tokens.worker]) {
-      await assert.rejects(joinAs(token), { kind: 'conflict', message: /^this node runs skep 0.1.0, but/ })
-      await assert.rejects(joinAs(token, '0.4.0'), { message: /runs skep 0.4.0, but .*: install skep 0.5.0 there/ })
+      await assert.rejects(joinAs(token), { kind: 'conflict', message: /^this node's skep is too old/ })
+      await assert.rejects(joinAs(token, '0.4.0'), { message: /runs skep 0.4.0, but .*: install skep 0.6.0 there/ })
     }
     assert.equal(authority.store.view().count('node'), 1)
-    await joinAs(authority.tokens.manager, '0.5.0')
-    await authority.change((cluster) => ({ ...cluster, managerReleaseMin: '0.6.0' }))
-    await assert.rejects(joinAs(authority.tokens.manager, '0.5.0'), {
+    await assert.rejects(joinAs(authority.tokens.manager, '0.6.0'), {
       kind: 'conflict',
-      message: /this node runs skep 0.5.0 and cannot be a manager, because the swarm uses features of 0.6.0/,
+      message: /this node runs skep 0.6.0 and cannot be a manager, because the managers run 0.7.0/,
     })
-    await joinAs(authority.tokens.worker, '0.5.0')
+    await joinAs(authority.tokens.worker, '0.6.0')
+    await authority.change((cluster) => ({ ...cluster, managerReleaseMin: '0.6.0' }))
+    await joinAs(authority.tokens.manager, '0.6.0')
     await authority.join(authority.tokens.manager)
   })
 
