@@ -14,7 +14,7 @@ import { stopOnDisconnectLabel } from '../services/stop-on-disconnect.js'
 /** What a manager's API shows of a swarm before its upgrade. */
 export interface PromoteFacts {
   /** From `GET /services`. */
-  services: readonly Service[]
+  services: readonly Pick<Service, 'Spec'>[]
   /** From `GET /skep/v1/volume-statuses`, which has the volumes of all nodes. */
   volumes: readonly VolumeStatusJson[]
   managers: number
@@ -30,7 +30,7 @@ export function listPromoteSteps({ services, volumes, managers }: PromoteFacts):
 }
 
 /** The label on one mount holds for all copied volumes of the task. */
-function listPromotedSources({ Spec }: Service): string[] {
+function listPromotedSources({ Spec }: Pick<Service, 'Spec'>): string[] {
   const { Mounts, Labels } = Spec?.TaskTemplate?.ContainerSpec ?? {}
   const mounts = (Mounts ?? []).map(({ Source, VolumeOptions }) => ({ Source, labels: VolumeOptions?.Labels ?? {} }))
   const isFenced = (parseDurationMs(Labels?.[stopOnDisconnectLabel] ?? '') ?? 0) > 0

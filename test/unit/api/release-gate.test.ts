@@ -74,7 +74,10 @@ describe('the release of a client that changes a stack', () => {
 
 describe('a command that meets a daemon of the previous release', () => {
   it('deploys nothing, and says how to upgrade, but lists', async () => {
-    await using daemon = await FakeDaemon.start({ 'GET /services': [], 'GET /containers/json': [] }, { Server: `Skep/${oldestRelease} (linux)` })
+    await using daemon = await FakeDaemon.start(
+      { 'GET /services': [], 'GET /containers/json': [] },
+      { Server: `Skep/${oldestRelease} (linux)` },
+    )
     const stdin = 'services: {web: {image: nginx}}'
     const { code, stderr } = await runLine('stack deploy -c - shop', { host: daemon.host, stdin })
     assert.equal(code, 1)

@@ -29,7 +29,10 @@ export async function adviseOnStall(context: Context, stall: Stall): Promise<str
   ].join('\n')
 }
 
-async function describeWayBack(context: Context, { survey, failed, backupFolder, locksManagers }: Stall): Promise<string[]> {
+async function describeWayBack(
+  context: Context,
+  { survey, failed, backupFolder, locksManagers }: Stall,
+): Promise<string[]> {
   const { targets, packages } = survey
   const release = targets.map((one) => one.release).reduce((a, b) => (isAtLeast(a, b) ? b : a))
   if (release === packages.version) return []
@@ -38,7 +41,9 @@ async function describeWayBack(context: Context, { survey, failed, backupFolder,
     () => undefined,
   )
   if (needed !== undefined && !isAtLeast(release, needed))
-    return [`All managers are upgraded, so the way back is the backup of ${release} in ${backupFolder}: see docs/operate/upgrade.md#go-back.`]
+    return [
+      `All managers are upgraded, so the way back is the backup of ${release} in ${backupFolder}: see docs/operate/upgrade.md#go-back.`,
+    ]
   const path = keptPackagePath(release)
   const keeps = ({ facts }: Target): boolean => facts.keptPackages.includes(path)
   const file = `skep_${release}_${failed.facts.architecture}.deb`

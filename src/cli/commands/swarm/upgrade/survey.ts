@@ -82,7 +82,8 @@ async function examine(context: Context, nodes: readonly Node[], needed: string,
   const read = async (one: NodeHost): Promise<Target> => {
     const facts = await readFacts(one.host)
     const release = facts.info?.ServerVersion ?? reportedRelease(one.node)
-    const isHalfUpgraded = facts.packageState !== '' && (facts.packageState !== 'installed' || facts.packageVersion !== release)
+    const isHalfUpgraded =
+      facts.packageState !== '' && (facts.packageState !== 'installed' || facts.packageVersion !== release)
     return { ...one, facts, release, isStalled: isHalfUpgraded || (!!facts.info && isTooOld(one.node, needed)) }
   }
   const reached = await reachNodes(context, nodes, faults)
@@ -99,7 +100,8 @@ function checkHost(
   const { name, facts, release } = target
   const { version } = packages
   const previous = releaseBefore(version)
-  if (!facts.info && !target.isStalled && !goesBack) faults.add(name, `skepd does not answer: start it (${facts.silence})`)
+  if (!facts.info && !target.isStalled && !goesBack)
+    faults.add(name, `skepd does not answer: start it (${facts.silence})`)
   else if (!isAtLeast(release, oldestRelease))
     faults.add(name, `it runs skep ${release}: first upgrade to ${oldestRelease}, with the command of that release`)
   else if (!isAtLeast(release, previous))

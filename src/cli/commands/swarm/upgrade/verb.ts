@@ -120,7 +120,8 @@ async function changeHost(
 ): Promise<void> {
   const { id, name } = target
   const isRunning = target.facts.info !== undefined
-  if (isRunning && !goesBack) await waitForHost(context, name, timeoutMs, () => services.listUpgradeWaits(context.api, id))
+  if (isRunning && !goesBack)
+    await waitForHost(context, name, timeoutMs, () => services.listUpgradeWaits(context.api, id))
   if (isRunning && isManager(target)) {
     await waitForHost(context, name, timeoutMs, async () => {
       const managers = (await context.api.nodes.list()).filter((node) => node.ManagerStatus)
@@ -132,8 +133,11 @@ async function changeHost(
       return []
     })
   }
-  await withTimeout(context.clock, timeoutMs, installPackage(context, target, packages.for(target), target.release), () =>
-    unavailable('the installation timed out, and is still running on the host'),
+  await withTimeout(
+    context.clock,
+    timeoutMs,
+    installPackage(context, target, packages.for(target), target.release),
+    () => unavailable('the installation timed out, and is still running on the host'),
   )
   await waitForHost(context, name, timeoutMs, async () => {
     await ensureUnlocked(target, unlockKey)
