@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import type { NodeId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import { node, service, serviceSpec, task } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './fixture.js'
