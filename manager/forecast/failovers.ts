@@ -80,7 +80,7 @@ function findObstacle(
 /** If each copy gets too old before the next one is safe, the failover depends on the moment of the loss. */
 function findSlowCopies(standby: VolumeStandby): VolumeCause | undefined {
   // The first two rounds to a node copy everything, and say nothing about later ones.
-  const isSettled = (standby.last?.pace?.costsMs.length ?? 0) > 2
+  const isSettled = (standby.last?.pace.costsMs.length ?? 0) > 2
   if (!isSettled || lossMsOf(standby) <= behindMaxMsOf(standby)) return undefined
   return { Kind: 'copy-behind', Detail: shortDuration(Math.ceil(periodMsOf(standby) / 60_000) * 60e9) }
 }

@@ -7,7 +7,8 @@ import { own } from '#base/own.js'
 import { findLastChange } from '#engine/volume/last-change.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
-import { asksForBackups, BackupLabel, mergeVolumeLabels } from '#model/data/backup-labels.js'
+import { asksForBackups, BackupLabel } from '#model/data/backup-labels.js'
+import { mergeVolumeLabels } from '#model/data/restored-labels.js'
 import {
   asideName,
   changedLaterLabel,

@@ -22,10 +22,7 @@ import {
   ownLocation,
 } from '../rules/volume-homes.js'
 
-/**
- * Records on which node services use their local volumes. It reads that from the tasks, so services that 0.1.0 stored
- * get their records too.
- */
+/** Records on which node services use their local volumes. It reads that from the tasks. */
 class LocationRecorder implements LoopHandler {
   readonly name = 'volume location recorder'
   /** The slots to look at, by service id. */

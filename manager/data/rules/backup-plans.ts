@@ -84,7 +84,7 @@ export function volumeOfMount(service: Described, mount: MountSpec, slot: number
   )
 }
 
-/** The mounts with valid settings. Only a manager of 0.1.0 can have stored others. */
+/** The mounts with valid settings. Others are stored too, because they only give a warning on an external volume. */
 export function scheduledMountsOf(tx: ReadTx, { spec }: Described): { mount: MountSpec; settings: BackupSettings }[] {
   return mountsWithBackups(spec.task).flatMap((mount) => {
     try {

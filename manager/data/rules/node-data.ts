@@ -32,7 +32,7 @@ function dataLeftBy(tx: ReadTx, task: Task): NodeData[] {
   const current = tx.get('service', task.serviceId)?.spec.task
   const isHere = (data: TaskData): boolean => {
     if (data.kind === 'directory' && current && hasReplacedDirectory(current, data.target)) return false
-    // A node of an older release does not say whether a path is on its disk.
+    // A path that the node has not examined may be on its disk.
     if (data.kind === 'path') return !container.data && !isSystemPath(data.source)
     const record = data.kind === 'volume' ? tx.get('volumeLocation', volumeLocationId(data.source, service)) : undefined
     // The volume of a task that has ended may have moved since.

@@ -78,7 +78,7 @@ function findNeverBegun(tx: ReadTx, service: Service, nowMs: number): Protection
     if (asking.length === 0 && !isMisplaced) return []
     const remedy = isMisplaced
       ? `Move the label ${label} from the service to its volume.`
-      : 'Use --volume-policy stay and a volume for each replica, with the same release on all managers.'
+      : 'Use --volume-policy stay and a volume for each replica.'
     const running = tx
       .tasksByService(service.id)
       .filter(({ status, desiredState }) => status.state === TaskState.running && desiredState === TaskState.running)

@@ -38,7 +38,6 @@ function listOwnUses(service: Service): UsedPath[] {
 }
 
 export function listUsedPaths(tx: ReadTx, stack: string): UsedPath[] {
-  // Releases before 0.5.0 have not recorded the stack.
   const recorded = tx
     .list('directoryLocation')
     .filter((one) => (one.stack === undefined ? one.serviceName.startsWith(`${stack}_`) : one.stack === stack))

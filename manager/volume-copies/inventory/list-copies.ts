@@ -1,4 +1,4 @@
-import { kindOf, messageOf } from '#base/errors.js'
+import { messageOf } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import {
   copyOfHeld,
@@ -61,7 +61,7 @@ export async function listNodeCopies(
     try {
       answers.set(node.id, await ask(deps, node.id, questions.volumeCopies, volume, signal))
     } catch (thrown) {
-      note(kindOf(thrown) === 'unsupported' ? unasked : silent, messageOf(thrown))
+      note(silent, messageOf(thrown))
     }
   }
   const limit = new Semaphore(askedAtOnce)

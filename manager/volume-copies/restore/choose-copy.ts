@@ -96,7 +96,7 @@ function refuseFoundFiles(tx: ReadTx, group: LostGroup, copies: VolumeCopy[]): v
 /** A later change on another node shows that the old swarm went on there, as after a failover. */
 function findSuccessor(copies: VolumeCopy[], current: VolumeCopy[], sourceId: string): VolumeCopy | undefined {
   const [latest] = current.toSorted((a, b) => momentMsOf(b) - momentMsOf(a))
-  // A node of an older release does not say when its volume has changed.
+  // A node knows when a volume has changed only if that is a directory of its own.
   if (latest?.Path === undefined) return latest
   const isSuccessor = ({ Kind, NodeID, HomeID }: VolumeCopy): boolean =>
     (Kind === 'unused' || Kind === 'backup') && HomeID === sourceId && ![sourceId, latest.NodeID].includes(NodeID)

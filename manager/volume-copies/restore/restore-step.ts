@@ -44,7 +44,7 @@ export function prepareRestoredSwarm(
   ]
 }
 
-/** Adds the locations that the backup lacks: of tasks that had just started, and all if a manager ran 0.1.0. */
+/** Adds the locations that the backup lacks, because no leader had recorded them from their tasks yet. */
 function recordMissingLocations(tx: WriteTx): void {
   const homes = new VolumeHomes(tx)
   for (const task of tx.list('task')) {

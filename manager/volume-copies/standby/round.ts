@@ -117,7 +117,7 @@ export class StandbyRound {
       momentMs,
       ...stampField(captured.stamp),
       ...(hostStopId !== undefined && { hostStopId }),
-      ...this.addFreeze(momentMs, captured.pauseMs),
+      freezes: this.addFreeze(momentMs, captured.pauseMs),
       pace: this.measurePace(startMs, momentMs, captured.pauseMs),
       ...(mismatch && { mismatch }),
     }
@@ -157,8 +157,8 @@ export class StandbyRound {
   }
 
   /**
-   * A copy that an older release has made has no stamps. If it is newer than the store knows, the store may have gone back
-   * together with the primary, so that copy is kept aside.
+   * Only its age says whether a copy without stamps has writes that the primary lacks. If it is newer than the store knows,
+   * the store may have gone back together with the primary, so that copy is kept aside.
    */
   private async prepare(roundId: string): Promise<StandbyReport> {
     const { targetId, last, everyMs } = this.record
@@ -210,18 +210,17 @@ export class StandbyRound {
     return { ...report, originals }
   }
 
-  /** The store may have gone back together with the primary, and a copy of an older release has no stamps. */
+  /** Both count, because the store may have gone back together with the primary, and the node's copy may lack stamps. */
   private addKnownStamps(held: readonly CopyStamp[] = []): CopyStamp[] {
     return [...held, ...listCopyStamps(this.deps.store.view(), this.record.primaryId, this.record.volumes)]
   }
 
   /** The freezes begin anew with another target, as after a promotion. */
-  private addFreeze(momentMs: number, pauseMs: number | undefined): Pick<StandbyCopy, 'freezes'> {
-    if (pauseMs === undefined) return {}
+  private addFreeze(momentMs: number, pauseMs = 0): StandbyCopy['freezes'] {
     const { last, targetId } = this.record
-    const earlier = (last?.nodeId === targetId && last.freezes?.recent) || []
+    const earlier = last?.nodeId === targetId ? last.freezes.recent : []
     const freeze = { momentMs, pauseMs: Math.max(0, Math.min(Math.round(pauseMs), reportedPauseMaxMs)) }
-    return { freezes: { recent: [...earlier, freeze].slice(-freezesKept) } }
+    return { recent: [...earlier, freeze].slice(-freezesKept) }
   }
 
   private measurePace(startMs: number, momentMs: number, reportedPauseMs = 0): CopyPace {
@@ -299,5 +298,5 @@ export function workKeyOf({ primaryId, targetId, volumes, everyMs, restoredAtMs 
 function describeKept(node: string, { kept = [] }: StandbyReport): string {
   const names = kept.join(', ').slice(0, textLengthMax)
   if (names === '') return ''
-  return `${node} keeps its former standby copy as the volume ${names}, because it may have data that the live volume lacks. This happens if the volume was replaced, emptied or removed, or if one of the two nodes has run an older release`
+  return `${node} keeps its former standby copy as the volume ${names}, because it may have data that the live volume lacks. This happens if the volume was replaced, emptied or removed, or if its disk has gone back in time`
 }

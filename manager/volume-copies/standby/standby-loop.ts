@@ -291,7 +291,7 @@ class StandbyLoop implements LoopHandler {
 /** A round is expected to take as long as the one before it. */
 function kindOfRound({ last, targetId }: VolumeStandby): 'first' | 'long' | 'short' {
   if (last?.nodeId !== targetId) return 'first'
-  return (last.pace?.roundMs ?? 0) > shortRoundMaxMs ? 'long' : 'short'
+  return last.pace.roundMs > shortRoundMaxMs ? 'long' : 'short'
 }
 
 /** A move has the volumes to itself from its pause on, and a promotion needs the copy until it has ended. */

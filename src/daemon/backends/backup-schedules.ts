@@ -11,9 +11,9 @@ import {
   backupLabelsOf,
   asksForBackups,
   withoutBackupLabels,
-  withoutServiceSchedule,
   type Labels,
 } from '#model/data/backup-labels.js'
+import { withoutServiceSchedule } from '#model/upgrade/volume-labels.js'
 import type { BackupOrder, BackupReports, LastBackup } from '#model/data/backup-record.js'
 import { credentialsBytesMax, parseCredentials, parseRepository } from '#model/data/backup-repository.js'
 import { parseBackupLabels } from '#model/data/backup-settings.js'

@@ -41,25 +41,6 @@ export function asksForBackups(labels: Labels = {}): boolean {
   return Object.keys(labels).some(isBackupLabel) && labels[BackupLabel.schedule] !== scheduleOff
 }
 
-/**
- * The labels of a volume without the schedule of a service, which only 0.4.0 has put there, with `restore --empty`. Its
- * backups and copies have kept them. Only a service's schedule names a secret, and only a host's names a file.
- */
-export function withoutServiceSchedule(labels: Labels): Record<string, string> {
-  const isOfService = BackupLabel.secret in labels && !(BackupLabel.credentialsFile in labels)
-  return isOfService ? withoutBackupLabels(labels) : { ...labels }
-}
-
-/**
- * The labels of a restored volume, where `newer` wins. A schedule is taken whole from one side, because a mix could
- * remove backups that the user keeps now, or be no valid schedule.
- */
-export function mergeVolumeLabels(older: Labels, newer: Labels): Record<string, string> {
-  const own = withoutServiceSchedule(newer)
-  const hasSchedule = Object.keys(own).some(isBackupLabel)
-  return { ...(hasSchedule ? withoutBackupLabels(older) : withoutServiceSchedule(older)), ...own }
-}
-
 /** Whether a mount asks for backups of its own. A schedule alone says when its stack's backups take the volume. */
 export function hasOwnRepository(labels: Labels = {}): boolean {
   return asksForBackups(labels) && Object.keys(labels).some((key) => isBackupLabel(key) && key !== BackupLabel.schedule)

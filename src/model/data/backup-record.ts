@@ -49,7 +49,7 @@ export type RepositoryFault = (typeof repositoryFaults)[number]
 export interface UnusableRepository {
   /** The settings may have changed since the run. */
   repository: string
-  /** Each is a `RepositoryFault`, unless a later release has written it. */
+  /** Each is a `RepositoryFault`. */
   faults: string[]
 }
 

@@ -74,7 +74,7 @@ export function findPassword(content: string): string | undefined {
 }
 
 /**
- * The credentials as lines that every release reads alike. The password loses the blanks and typographic quotes around it,
+ * The credentials as lines that can be read in only one way. The password loses the blanks and typographic quotes around it,
  * unless they belong to `presentPassword`. Throws `invalid` for a comment after it, which might be a part of it.
  */
 export function tidyCredentials(content: string, presentPassword: string | undefined): string {

@@ -72,7 +72,7 @@ export function parseCopyEveryMs(text: string): number {
   )
 }
 
-/** As `parseCopyLabels`, but undefined for invalid labels, which only 0.1.0 can have stored. */
+/** As `parseCopyLabels`, but undefined for invalid labels, which are stored too if the volume is external. */
 export function copyEveryMsOf(labels: Labels | undefined): number | undefined {
   try {
     return parseCopyLabels('', labels)

@@ -28,21 +28,21 @@ export function paceAfter(
  * one that fills the second generation, or the daily full comparison.
  */
 export function plannedPeriodMsOf({ everyMs, isPaced, last }: Paced): number {
-  const [lastMs = 0, ...earlierMs] = (isPaced && last?.pace?.costsMs.toReversed()) || []
+  const [lastMs = 0, ...earlierMs] = (isPaced && last?.pace.costsMs.toReversed()) || []
   const affordableMs = Math.min(lastMs, growthMax * Math.max(0, ...earlierMs)) / costShareMax
   return Math.max(everyMs, Math.min(copyEveryMaxMs, toWholeSeconds(affordableMs)))
 }
 
 /** The time between two copies as it is now. After a slow round, the leader rests for half of `everyMs`. */
 export function periodMsOf(record: Paced): number {
-  const slowMs = (record.last?.pace?.roundMs ?? 0) + record.everyMs / 2
+  const slowMs = (record.last?.pace.roundMs ?? 0) + record.everyMs / 2
   const plannedMs = plannedPeriodMsOf(record)
   return slowMs > plannedMs ? toWholeSeconds(slowMs) : plannedMs
 }
 
 /** The most writes that a failover loses while the copies keep their pace: those until the next copy is safe. */
 export function lossMsOf(record: Paced): number {
-  return toWholeSeconds(periodMsOf(record) + (record.last?.pace?.lagMs ?? 0))
+  return toWholeSeconds(periodMsOf(record) + (record.last?.pace.lagMs ?? 0))
 }
 
 const toWholeSeconds = (ms: number): number => Math.ceil(ms / 1_000) * 1_000

@@ -2,7 +2,8 @@
  * A volume's own labels for copies and backups are on the disk that they protect, and go back in time with it. So each node
  * reports their changes, the store keeps the newest, and a node whose own are older takes them from there.
  */
-import { backupLabelsOf, maxPauseLabel, withoutServiceSchedule, type Labels } from './backup-labels.js'
+import { backupLabelsOf, maxPauseLabel, type Labels } from './backup-labels.js'
+import { withoutServiceSchedule } from '../upgrade/volume-labels.js'
 import { copyLabelsOf } from './copy-labels.js'
 
 export interface CopySettings {

@@ -26,7 +26,7 @@ export interface DirectoryLocation {
    * Without the field `mount`, it says that the stack has had the bind.
    */
   role: 'home' | 'away' | 'former' | 'replaced' | 'mount'
-  /** The service's stack. Releases before 0.5.0 have not recorded it. */
+  /** The service's stack. Without it, the data may be that of any stack with whose name the service's name begins. */
   stack?: string
   /** Set for the role `mount`. */
   mount?: MountSpec

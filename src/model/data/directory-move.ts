@@ -7,10 +7,6 @@ import { cleanPath } from './task-data.js'
 
 /* A move that turns a directory of a node into a volume of that node. */
 
-/** Daemons of older releases would take it for the move of a volume. */
-export const directoryMovesSince = '0.5.0'
-export const directoryMovesFeature = 'turning a directory into a volume'
-
 /** The path relative to the directory, which is empty for the directory itself. Undefined if it lies outside. */
 export function partWithin(directory: string, path: string): string | undefined {
   return `${path}/`.startsWith(`${directory}/`) ? path.slice(directory.length + 1) : undefined

@@ -18,7 +18,7 @@ export function overrunHoldMs({ count }: FreezeOverrun): number {
  * compares everything is rare. Undefined until there are enough rounds.
  */
 export function usualFreezeOf({ last, everyMs }: VolumeStandby): { pauseMs: number; share: number } | undefined {
-  const freezes = last?.freezes?.recent ?? []
+  const freezes = last?.freezes.recent ?? []
   if (freezes.length < freezesJudgedMin) return undefined
   const pausesMs = freezes.map((freeze) => freeze.pauseMs)
   const pauseMs = (pausesMs.reduce((sum, ms) => sum + ms) - Math.max(...pausesMs)) / (freezes.length - 1)

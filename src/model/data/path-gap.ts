@@ -15,9 +15,8 @@ export interface PathGap {
    * - `empty`: the task would get an empty directory, while another node has contents.
    * - `elsewhere`: the task has written its data on the node `holder`, whatever this node has.
    * - `silent`: the node or its file server has not answered.
-   * - `old`: the node had 0.4.0, which cannot be asked. Only stored records have this cause.
    */
-  cause: 'missing' | 'empty' | 'elsewhere' | 'silent' | 'old'
+  cause: 'missing' | 'empty' | 'elsewhere' | 'silent'
   /** The node whose directory can become a volume. */
   holder?: string
   /** The slots that it concerns. Empty for all. */
@@ -44,7 +43,6 @@ export function explainGap(service: string, node: string, { path, cause, holder 
     empty: [`${service} binds ${path}, which would be empty on ${node}`, copy],
     elsewhere: [`${service} keeps its data in ${path} on ${holder}`, `Turn that directory ${toVolume}`],
     silent: [`${service} binds ${path}, and ${node} has not said whether it has that`, `Check ${node} and its mounts`],
-    old: [`${service} binds ${path}, which the older skepd of ${node} cannot check`, `Upgrade ${node}`],
   }
   return texts[cause]
 }

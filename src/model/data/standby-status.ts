@@ -34,7 +34,7 @@ export function standbyStatusOf(record: VolumeStandby, isPrimaryDown: boolean, n
   const copy = goodCopyOf(record)
   const isOverdue = nowMs >= copyOverdueAtMs(record)
   const withoutError = isOverdue ? 'overdue' : copy && !copy.isBeforeRestore ? 'ok' : 'waiting'
-  const freeze = copy?.freezes?.recent.at(-1)
+  const freeze = copy?.freezes.recent.at(-1)
   const status: StandbyStatus = {
     State: error === '' ? withoutError : 'failed',
     Every: shortDuration(promisedPeriodMsOf(record) * 1e6),

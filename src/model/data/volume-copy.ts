@@ -57,7 +57,7 @@ export interface HeldCopy {
 /** What a node has of a volume. */
 export interface HeldCopies {
   copies: HeldCopy[]
-  /** These are apart from `copies`, because a manager of 0.4.0 refuses a kind that it does not know. */
+  /** The data that the node still keeps of removed volumes with that name. */
   removed?: RemovedVolume[]
   /** The name of the node to which the volume has moved from here. */
   movedTo?: string

@@ -52,7 +52,7 @@ export interface VolumeMove {
   uncleanNodeIds: NodeId[]
   /** The targets of the same drain's earlier attempts to move these volumes. */
   triedNodeIds: NodeId[]
-  /** Set once a failover is `done`, unless a leader of 0.5.0 has ended it. The phase is only about the data. */
+  /** Set once a failover is `done`, if it has services to judge. The phase is only about the data. */
   verdicts?: { list: FailoverVerdict[] }
 }
 

@@ -40,7 +40,7 @@ export type StandbyStep = { standbyId: string } & (
       afterMs: number
       details: unknown
       originals: VolumeMark[]
-      /** A volume that has become empty must not hold up the others. Older nodes ignore it. */
+      /** A volume that has become empty must not hold up the others. */
       acceptsEmpty?: boolean
     }
   | /** Primary: removes the moment. */ { step: 'release'; roundId: string }

@@ -43,7 +43,7 @@ export interface FreezeOverrun {
   atMs: number
   /** The rounds in a row that have ended like this. */
   count: number
-  /** The limit of that round. 0 if the node does not report it. */
+  /** The limit of that round. 0 if no container runs with the volumes any more. */
   pauseMaxMs: number
 }
 
@@ -54,7 +54,7 @@ export interface StandbyCopy {
   volumes: string[]
   /** The copy has all writes from before this time, by the clock of the leader that ordered it. */
   momentMs: number
-  /** See `CopyStamp`. */
+  /** See `CopyStamp`. A copy without one cannot be compared with its volume. */
   stamp?: string
   /** The id of the primary's `HostStop`, if the copy began after its containers had stopped. */
   hostStopId?: string
@@ -65,8 +65,8 @@ export interface StandbyCopy {
   /** What the last full comparison has found, and repaired, that earlier rounds had missed. */
   mismatch?: string
   /** The freezes of the latest rounds to this node, with this copy's own at the end. */
-  freezes?: { recent: { momentMs: number; pauseMs: number }[] }
-  pace?: CopyPace
+  freezes: { recent: { momentMs: number; pauseMs: number }[] }
+  pace: CopyPace
 }
 
 /** What the latest rounds to one node have shown. */

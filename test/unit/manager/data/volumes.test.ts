@@ -319,7 +319,7 @@ describe('CSI volumes', () => {
     assert.ok(task && task.id !== old?.id, manager.table('db').join('\n'))
   })
 
-  it('are for nodes that have the driver, which older releases never have, and room for one more', async () => {
+  it('are for nodes that have the driver, and room for one more', async () => {
     for (const n of [1, 2])
       await manager.setNode(`n${n}`, (node) => {
         const { csi, ...description } = node.description!

@@ -89,7 +89,14 @@ export class ForecastSwarm implements AsyncDisposable {
   /** Records a standby copy that is two seconds old, or with `last: undefined` one that is not complete. */
   copy(name: string, from: string, to: string, over: Partial<VolumeStandby> = {}): Promise<void> {
     const [primaryId, targetId, volumes] = [from as NodeId, to as NodeId, [name]]
-    const last = { nodeId: targetId, nodeName: to, volumes, momentMs: this.manager.clock.nowMs() - 2_000 }
+    const last = {
+      nodeId: targetId,
+      nodeName: to,
+      volumes,
+      momentMs: this.manager.clock.nowMs() - 2_000,
+      freezes: { recent: [] },
+      pace: { roundMs: 0, lagMs: 0, costsMs: [0] },
+    }
     const record = { id: name, volumes, primaryId, primaryName: from, targetId, targetName: to, everyMs: 10_000, last }
     return this.manager.store.update((tx) => {
       if (tx.get('volumeStandby', name)) tx.remove('volumeStandby', name)
