@@ -1,7 +1,7 @@
 import { anySignal } from '#base/abort.js'
 import { messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import { markOf, type Task } from '#model/task.js'
+import { type Task } from '#model/task.js'
 import type { ManagerContact } from './manager-contact.js'
 import { type Controller, type Observed, TaskError, TemporaryError } from './executor/controller.js'
 import { ForwardingController } from './executor/forwarding-controller.js'
@@ -34,7 +34,7 @@ export class DisconnectStop extends ForwardingController {
     private readonly log: Logger,
   ) {
     super(inner)
-    this.isStopping = markOf(task.status) === 'cut-off'
+    this.isStopping = task.status.mark === 'cut-off'
   }
 
   override start(signal: AbortSignal, changed: () => void): Promise<void> {

@@ -302,7 +302,7 @@ class Allocator implements LoopHandler {
     const wait = (failure: Failure): void => {
       this.stuckTasks.add(id)
       const error = errorFields(failure)
-      if (task.status.err === error.err) return
+      if (task.status.err === error.err && task.status.failure?.kind === failure.kind) return
       const message = asksForOwnAddress(task) ? task.status.message : 'waiting for networks and ports'
       tx.update('task', { ...task, status: { ...task.status, timestampMs, message, ...error } })
     }

@@ -11,10 +11,8 @@ import {
   type DataUser,
   type TaskData,
 } from '#model/data/task-data.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { volumeProtectionsOf } from '#model/settings/lost.js'
-import { composeRuleSince } from '#model/stacks/stack-defaults.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 import { volumeRisksOf } from '../control/volume-warnings.js'
@@ -85,8 +83,7 @@ function losesData(tx: ReadTx, task: Task, service: Service): boolean {
 
 /** Whether the task's volume without a name becomes a default volume of the next task. */
 function isHandedOn(tx: ReadTx, { nodeId }: Task, spec: ServiceSpec, path: string): boolean {
-  const node = tx.get('node', nodeId)
-  if (!spec.defaults || !keepsData(spec) || !node || !runsAtLeast(node, composeRuleSince)) return false
+  if (!spec.defaults || !keepsData(spec) || !tx.get('node', nodeId)) return false
   const mount = spec.task.container?.mounts.find(({ target }) => cleanPath(target) === path)
   if (!mount) return spec.defaults.image?.volumes.map(cleanPath).includes(path) === true
   return isDefaultVolume(spec.name, mount) || isUnnamedVolume(mount)

@@ -2,13 +2,11 @@ import { TimeLimit } from '#base/clock.js'
 import { conflict, messageOf, unavailable } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
 import type { Fault } from '#model/monitoring/problem.js'
-import { isOldNeededVolume } from '#model/monitoring/stored-text.js'
 import { NodeRole, nodeName } from '#model/node.js'
 import { ask, canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { emptyChangeRequest } from '#model/stacks/change-plan.js'
 import { lifetimeMinMs, type StackLifetime } from '#model/stacks/stack-lifetime.js'
-import type { VolumeRemoval } from '#model/stacks/stack.js'
 import type { ChangeDeps } from '../control/deps.js'
 import { expiryOf, isExpirySuspended, listLifetimeChanges } from '../stacks/lifetime.js'
 import { membersOf } from '../stacks/rules/members.js'
@@ -218,14 +216,13 @@ class Expiries implements LoopHandler {
   /** The node keeps a volume that a service of any stack mounts, and that volume then stays for good. */
   private async removeVolumes(job: Job, nodeId: string, signal: AbortSignal): Promise<void> {
     const results = await ask(this.deps, nodeId, questions.removeStackVolumes, job.stack, signal)
-    const staysForService = ({ isNeeded, error }: VolumeRemoval): boolean => isNeeded ?? isOldNeededVolume(error)
     for (const result of results) {
       const { name, error } = result
       const fields = { stack: job.stack, volume: name, node: nodeId }
       if (error === '') this.deps.log.info('removed a volume of an expired stack', fields)
-      else if (staysForService(result)) this.deps.log.info('kept a volume of an expired stack for a service', fields)
+      else if (result.isNeeded) this.deps.log.info('kept a volume of an expired stack for a service', fields)
     }
-    const failed = results.find((result) => result.error !== '' && !staysForService(result))
+    const failed = results.find((result) => result.error !== '' && !result.isNeeded)
     if (failed) throw conflict(`volume ${failed.name} cannot be removed: ${failed.error}`)
     this.cleared.add(keyOf(job))
   }

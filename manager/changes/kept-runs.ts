@@ -1,7 +1,6 @@
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service } from '#model/service.js'
 import type { AppliedChange } from '#model/stacks/change-plan.js'
-import { markOf } from '#model/task.js'
 import { hasDefaults } from '../stacks/rules/defaults.js'
 import type { WriteTx } from '../store/store.js'
 
@@ -19,10 +18,10 @@ export function keepRuns(
   const kept = jobs.filter(({ id, rollouts }) => {
     const tasks = tx.tasksByService(id)
     // A run that a rollback has skipped has no node, and has not succeeded.
-    if (tasks.length > 0 && tasks.every(({ nodeId, status }) => nodeId === '' && markOf(status) === 'imported'))
+    if (tasks.length > 0 && tasks.every(({ nodeId, status }) => nodeId === '' && status.mark === 'imported'))
       return false
     if (hasDefaults(tx, stack)) return rollouts?.recent.at(-1)?.outcome !== 'failed'
-    return tasks.length > 0 && tasks.every(({ status }) => markOf(status) === 'imported')
+    return tasks.length > 0 && tasks.every(({ status }) => status.mark === 'imported')
   })
   const isSame = ({ kind, name, id, action }: AppliedChange): boolean =>
     action === 'unchanged' || (kind === 'service' && deepEqual(bases[`service ${name}`], tx.get('service', id)?.spec))

@@ -7,13 +7,11 @@ import { findNewPath, isTimeZoneFile } from '#model/data/new-paths.js'
 import { askedPathsMax } from '#model/data/path-gap.js'
 import { cleanPath, isSystemPath } from '#model/data/task-data.js'
 import { engineSocketPath, isDockerSocket, isEngineSocket } from '#model/hosts/engine-socket.js'
-import { nodeName, type Node } from '#model/node.js'
+import { nodeName } from '#model/node.js'
 import type { AskDeps } from '#model/questions/question.js'
-import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import { limited } from '#model/settings/warnings.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
-import { composeRuleSince } from '#model/stacks/stack-defaults.js'
 import { isWanted } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { listConcernedNodes, listPathUses, type PathAnswers, type PathUse } from '../data/rules/path-gaps.js'
@@ -106,13 +104,13 @@ class MissingPaths {
         const { path } = use
         const mount = service.spec.task.container?.mounts.find(({ target }) => cleanPath(target) === use.target)
         if (mount?.bind?.createMountpoint) return []
-        if (service.spec.defaults && isTimeZoneFile(path) && nodes.some(knowsNewPaths))
+        if (service.spec.defaults && isTimeZoneFile(path))
           return [{ kind: 'note', text: `${path} is missing on ${where}, so tasks start without that mount` }]
         const marked = mount && findNewPath(service, cleanPath(mount.source))
-        if (marked && !isMissing(marked.within) && nodes.some(knowsNewPaths))
+        if (marked && !isMissing(marked.within))
           return [{ kind: 'note', text: `${path} is missing on ${where}, so it is created as an empty directory` }]
         const text = `${service.spec.name} cannot start, because it binds ${path}, which none of its nodes has. ${this.advise(service, use, where)}`
-        const isCertain = nodes.length === concerned.length && nodes.every(knowsNewPaths) && !this.mayAppear(path)
+        const isCertain = nodes.length === concerned.length && !this.mayAppear(path)
         return [{ kind: isCertain && this.breaks(service, use) ? 'error' : 'warning', text }]
       })
   }
@@ -153,8 +151,6 @@ class MissingPaths {
     return `The stack has had ${had}, so it gets no empty directory. Mount its disk or bring the data there, or create the path on ${nodes} to start without it`
   }
 }
-
-const knowsNewPaths = (node: Node): boolean => runsAtLeast(node, composeRuleSince)
 
 function binds(service: Service, slot: number, path: string): boolean {
   return boundPathsOf(volumeUserOf(service, slot)).some((bound) => bound.path === path)

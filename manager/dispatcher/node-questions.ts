@@ -1,8 +1,7 @@
 import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
-import { ErrorKind, StatusError } from '#base/errors.js'
+import { ErrorKind, parseErrorCode, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
-import { receivedErrorCode } from '#model/monitoring/stored-text.js'
 import { answerWaitMaxMs, lateAnswerError } from '#model/questions/question.js'
 import type { AnswerQuestionRequest, NodeQuestion } from '#wire/services/dispatcher-service.js'
 
@@ -84,7 +83,7 @@ export class NodeQuestions {
     if (open?.nodeId !== nodeId) return
     if (errorKind !== '') {
       const kind = errorKind in ErrorKind ? (errorKind as ErrorKind) : 'internal'
-      open.reject(new StatusError(kind, error, { errorCode: receivedErrorCode(errorCode, error) }))
+      open.reject(new StatusError(kind, error, { errorCode: parseErrorCode(errorCode) }))
     } else if (body.length > bodyBytesMax)
       open.reject(new StatusError('exhausted', `the answer of node ${nodeId} is over ${bodyBytesMax} bytes`))
     else open.resolve(body)

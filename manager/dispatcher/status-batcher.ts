@@ -4,6 +4,7 @@ import type { AskNode } from '#model/questions/question.js'
 import { reportsEqual } from '#model/schema/equality.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
+import { upgradeTaskStatus } from '#model/upgrade/failures.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { isPrimary, trafficCheckOf } from '#model/services/traffic.js'
 import { reviewSilentTasks, withAbsence } from './away-members.js'
@@ -105,7 +106,7 @@ export function statusToRecord(
     status.startingSinceMs = task.status.startingSinceMs ?? status.appliedAtMs
   else if (status.startingSinceMs !== undefined) delete status.startingSinceMs
   if (status.traffic) setPrimaryClaim(tx, task, status, failedPrimaryId)
-  return withAbsence(tx, task, status, status.appliedAtMs)
+  return withAbsence(tx, task, upgradeTaskStatus(status), status.appliedAtMs)
 }
 
 /** Outside a cluster, a health check means nothing until it has used its retries. Nodes do not know what is a cluster. */

@@ -367,7 +367,8 @@ export class Scheduler implements LoopHandler {
       const needsRoom = !why.awaits && this.succession(tx).fitsOnlyAfterPredecessor(task)
       const error = errorFields(needsRoom ? { ...why, awaits: 'predecessor' } : why)
       const message = why.awaits ? waitsForStartOrder : needsRoom ? waitsForPredecessor : pendingScheduling
-      if (task.status.err === error.err && task.status.message === message) return true
+      const { err, failure } = task.status
+      if (err === error.err && failure?.kind === why.kind && task.status.message === message) return true
       tx.update('task', {
         ...task,
         status: { ...task.status, timestampMs, appliedAtMs: timestampMs, message, ...error },

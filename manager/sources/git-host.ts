@@ -15,8 +15,6 @@ export interface GitHost {
   ): Promise<ReadonlyMap<string, string>>
   /** Fetches the newest commit of the branch. The signal also ends the work on the checkout. */
   checkOut(request: CheckoutRequest, signal: AbortSignal): Promise<Checkout>
-  /** The URLs of the submodules of `polledCommit` on the repository's server, nested ones too. It uses the credentials for them. */
-  listSubmodules(request: CheckoutRequest, signal: AbortSignal): Promise<string[]>
 }
 
 export interface CheckoutRequest {

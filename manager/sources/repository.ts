@@ -25,8 +25,7 @@ export function changeRepository(old: Repository | undefined, change: SourceChan
   const earlier = change.password && change.password !== kept?.password ? undefined : kept
   const named = earlier?.submodules ?? []
   const submodules = change.submodules?.length ? listSubmodules(address, change.submodules) : named
-  const isNamed = !earlier || earlier.hasNamedSubmodules || submodules !== named
-  const next = { url: address.url, ...blank, ...credentials, submodules, ...(isNamed && { hasNamedSubmodules: true }) }
+  const next = { url: address.url, ...blank, ...credentials, submodules, hasNamedSubmodules: true }
   if (isAdmin || change.password || !(earlier?.password || earlier?.privateKey)) return next
   if (submodules.some((one) => !named.includes(one))) throw refuseWithStored(address, 'name further repositories for')
   // With a certificate of one's own, any server could pass for the repository's.

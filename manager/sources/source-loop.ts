@@ -7,7 +7,6 @@ import { explainActivity } from '../stacks/rules/operations/activity-text.js'
 import { findDeploymentBlocker } from '../stacks/rules/operations/turns.js'
 import { cancelBuild, endAbandonedBuild, openBuildOf } from './builds.js'
 import { deployCommit, needsWork, type DeployDeps, type Deployment } from './deploy-commit.js'
-import { inheritSubmodules, needsInheritedSubmodules } from './inherit-submodules.js'
 import { NewerCommits } from './newer-commits.js'
 import { lookPeriodMs, Poller } from './poller.js'
 import { Turns } from './turns.js'
@@ -42,14 +41,7 @@ class SourceFollower implements LoopHandler {
     this.poller = new Poller(deps, loop)
     const turns = new Turns(deps.clock)
     this.deployments = loop.jobs({
-      run: (job, signal) =>
-        turns.run(
-          () =>
-            needsInheritedSubmodules(job.source)
-              ? inheritSubmodules(deps, job.source, signal)
-              : deployCommit(deps, job, signal),
-          signal,
-        ),
+      run: (job, signal) => turns.run(() => deployCommit(deps, job, signal), signal),
       onFailure: ({ source }, thrown) => this.recordError(source, messageOf(thrown)),
       pauseMs: (failures) => Math.min(pauseMaxMs, lookPeriodMs * 2 ** (failures - 1)),
     })
@@ -83,8 +75,7 @@ class SourceFollower implements LoopHandler {
       if (!answer || this.deployments.has(source.id)) continue
       const start = (): void =>
         this.deployments.start(source.id, { source: answer.source, commit: answer.commit, polled: answer })
-      if (answer.error === '' && needsInheritedSubmodules(source)) start()
-      else if (answer.error === '' && needsWork(tx, source, answer.commit)) {
+      if (answer.error === '' && needsWork(tx, source, answer.commit)) {
         const blocker = findDeploymentBlocker(tx, 'followed-commit', source.id, this.deps.clock.nowMs())
         const wait = holdsSchedules(tx) ? restoredError : explainOlderNodes(tx)
         if (wait !== undefined) {

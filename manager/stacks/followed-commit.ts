@@ -43,7 +43,7 @@ export function recordFollowedCommit(
 export function adoptsChanges(tx: ReadTx, stack: string, actor: Actor): boolean {
   const source = isGitFollower(actor) ? sourceOf(tx, stack) : undefined
   if (!source || membersOf(tx, stack, 'service').length === 0 || findWatchedCommit(tx, stack)) return false
-  const base = findBase(source, listKnownRevisions(tx, source), Infinity)
+  const base = findBase(listKnownRevisions(tx, source), Infinity)
   return !isGitFollower(base?.actor) || findRunning(tx, source)?.differences.length !== 0
 }
 

@@ -15,10 +15,7 @@ import { findInputsEntry, inputsOf } from './rules/inputs.js'
 /** Each verdict writes the stack's whole record again. */
 const historyBytesMax = 4 * inputsBytesMax
 
-/**
- * Call it once the request has its revision. A request that is no whole file, as for a new digest, changes no inputs. A manager of
- * 0.5.0 drops them with its next write of the record, so the stack then remembers nothing, rather than something outdated.
- */
+/** Call it once the request has its revision. A request that is no whole file, as for a new digest, changes no inputs. */
 export function recordInputs(tx: WriteTx, name: string, request: ChangeRequest, isRestore = false): void {
   const { inputs, file, rollbackTo, keptServices = [] } = request
   const before = inputsOf(tx.base, name)

@@ -18,7 +18,6 @@ import {
   type StackVerdict,
 } from '#model/stacks/proof.js'
 import { shortName } from '#model/stacks/stack.js'
-import type { Revision } from '#model/stacks/stack-history.js'
 import type { FaultsBefore } from '#model/stacks/stack-record.js'
 import { originOfDownService, originOfFailingSite } from './fault-origin.js'
 import { judgeUnchangedServices, type ServicesVerdict } from './outcome.js'
@@ -183,11 +182,6 @@ function failureOfSite(stack: string, site: Site): Failure {
 export function describeWait(stack: string, site: Site, limitMs: number): string {
   const why = site.Detail && ` (${site.Detail})`
   return `${shortName(stack, site.Service)}: waits up to ${Math.max(sitesMaxMs, limitMs) / 1000} s for ${siteName(site)} to answer${why}`
-}
-
-/** The proof of a revision that has completed. A leader of 0.5.0 has judged only the tasks. */
-export function proofOfCompleted({ outcome, proof }: Pick<Revision, 'outcome' | 'proof'>): Proof | undefined {
-  return outcome === 'completed' ? (proof ?? (unasked as Proof)) : undefined
 }
 
 /**

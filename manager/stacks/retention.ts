@@ -85,7 +85,7 @@ export function dropOldRevisions(tx: WriteTx, stack: Stack): void {
 function rememberInSource(tx: WriteTx, source: StackSource, kept: readonly StoredRevision[]): StoredRevision[] {
   const known = listKnownRevisions(tx, source)
   const isKept = (wanted: number | undefined): boolean => kept.some(({ number }) => number === wanted)
-  const needed = new Set(kept.map(({ number }) => findBase(source, known, number)))
+  const needed = new Set(kept.map(({ number }) => findBase(known, number)))
   const bases = known.filter((revision) => needed.has(revision) && !isKept(revision.number))
   // Until here, a commit's failure may be known only from its revision.
   const failedDigests = isKept(source.applied?.revision) ? source.failedDigests : listFailedDigests(tx, source)

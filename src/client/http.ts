@@ -10,12 +10,11 @@ import { unescape } from 'node:querystring'
 import type { Duplex, Readable } from 'node:stream'
 import type { ConnectionOptions } from 'node:tls'
 import { addressAttemptMs } from '#base/address-attempt.js'
-import { StatusError, errnoOf, messageOf, type ErrorKind } from '#base/errors.js'
+import { parseErrorCode, StatusError, errnoOf, messageOf, type ErrorKind } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
 import { errorCodeHeader, headErrorHeader } from '#model/engine-api/extensions.js'
 import { commandAgent } from '#model/command-release.js'
 import { currentRelease } from '#model/release.js'
-import { receivedErrorCode } from '#model/monitoring/stored-text.js'
 import { dockerErrorCode } from './docker-errors.js'
 import { hostText, type Host, type SshHost } from './host.js'
 import { ReusedSessions } from './reused-sessions.js'
@@ -335,6 +334,6 @@ async function errorOf(response: IncomingMessage): Promise<StatusError> {
   } catch {
     // It is not the daemon's JSON, but perhaps a proxy's, so the text itself is the best message.
   }
-  const errorCode = receivedErrorCode(response.headers[errorCodeHeader], message) ?? dockerErrorCode(message)
+  const errorCode = parseErrorCode(response.headers[errorCodeHeader]) ?? dockerErrorCode(message)
   return new DaemonError(kindByStatus[status] ?? 'internal', message || `the daemon answered ${status}`, { errorCode })
 }

@@ -5,7 +5,6 @@ import type { CopySettings } from './data/copy-settings.js'
 import type { CopiedVolume, RestoredVolume } from './data/volume-standby.js'
 import type { HostStop, OrderlyStop } from './hosts/orderly-stop.js'
 import type { NodeId } from './ids.js'
-import { parseDiskProblem, parseNodeMessage, parseProxyProblem } from './monitoring/stored-text.js'
 import type { NodeEncryption } from './networks/network-table.js'
 import type { Meta } from './object.js'
 import type { Resources } from './services/resources.js'
@@ -147,8 +146,7 @@ export function isDownOrRemoved(node: Pick<Node, 'status'> | undefined): boolean
 }
 
 export function diskFaultOf(node: Pick<Node, 'description'> | undefined): DiskFault | undefined {
-  const { diskProblem, diskFault } = node?.description ?? {}
-  return diskProblem === undefined ? undefined : (diskFault ?? parseDiskProblem(diskProblem))
+  return node?.description?.diskFault
 }
 
 export interface ProxyFault {
@@ -159,12 +157,7 @@ export interface ProxyFault {
 }
 
 export function proxyFaultOf(node: Pick<Node, 'description'> | undefined): ProxyFault | undefined {
-  const { proxyProblem, proxyFault } = node?.description ?? {}
-  return proxyProblem === undefined ? undefined : (proxyFault ?? parseProxyProblem(proxyProblem))
-}
-
-export function statusCauseOf({ cause, message }: Node['status']): NodeStatusCause | undefined {
-  return cause ?? (message === '' ? undefined : parseNodeMessage(message))
+  return node?.description?.proxyFault
 }
 
 /** What it means for a node that its daemon has said goodbye. */
@@ -216,7 +209,6 @@ export interface Node {
   status: {
     state: NodeState
     message: string
-    /** Read it with `statusCauseOf`. */
     cause?: NodeStatusCause
     /** For a node that is ready, the fault of its data path. The message adds a remedy. */
     dataPathFault?: string

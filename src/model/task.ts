@@ -9,7 +9,6 @@ import { TaskState } from './task-state.js'
 import type { VolumeAttachment } from './volume.js'
 import type { NewPaths } from './data/new-paths.js'
 import type { Failure } from './monitoring/failure.js'
-import { parseTaskMark } from './monitoring/stored-text.js'
 
 export interface Task {
   id: TaskId
@@ -99,8 +98,6 @@ export interface AnsweredPages {
  */
 export type TaskMark = 'needs-own-address' | 'imported' | 'cut-off'
 
-export const markOf = ({ mark, message }: TaskStatus): TaskMark | undefined => mark ?? parseTaskMark(message)
-
 /** The observed state. It belongs to the manager up to `assigned`, then to the agent. */
 export interface TaskStatus {
   state: TaskState
@@ -111,7 +108,6 @@ export interface TaskStatus {
   err: string
   /** The error as data. Write both with `errorFields`, and read it with `failureOfStatus`. */
   failure?: Failure
-  /** Read it with `markOf`. */
   mark?: TaskMark
   container?: ContainerStatus
   /** Ports published in host mode, with the numbers that the node chose. */

@@ -7,7 +7,7 @@ import { listSome } from '#base/list-some.js'
 import type { Logger } from '#base/log.js'
 import { readStoredNodes } from '#manager/membership/stored-nodes.js'
 import { realDisk } from '#manager/raft/wal/disk.js'
-import { nodeName, NodeState, statusCauseOf } from '#model/node.js'
+import { nodeName, NodeState } from '#model/node.js'
 import { currentRelease, isOutdated, oldestRelease } from '#model/release.js'
 import { writeFileAtomic } from '#sys/atomic-file.js'
 import type { ManagerDisk } from './manager-disk.js'
@@ -33,7 +33,7 @@ export async function checkNoReleaseIsSkipped(deps: ReleaseCheckDeps, ownNodeId:
   const nodes = existsSync(disk.raftFolder) ? await readStoredNodes(logOptions, clock) : []
   const outdated = nodes
     .filter((node) => node.id !== ownNodeId && isOutdated(node))
-    .filter(({ status }) => status.state !== NodeState.down && statusCauseOf(status) !== 'outdated')
+    .filter(({ status }) => status.state !== NodeState.down && status.cause !== 'outdated')
     .map((node) => `${nodeName(node)} (${node.description?.engineVersion})`)
   if (outdated.length === 0) return markManagerRelease(deps)
   throw conflict(

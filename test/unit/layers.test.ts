@@ -356,7 +356,10 @@ describe('the layers', () => {
   it('leave the proof that a stack works to the judge, and the success of a revision to the file that needs that proof', () => {
     const having = (pattern: RegExp, among = files): string[] =>
       among.filter((file) => pattern.test(readFileSync(join(root, file), 'utf8')))
-    assert.deepEqual(having(/\bas (Proof|StackVerdict|Judgement)\b/), ['manager/stacks/judge.ts'])
+    assert.deepEqual(having(/\bas (Proof|StackVerdict|Judgement)\b/), [
+      'src/model/upgrade/stack-rows.ts',
+      'manager/stacks/judge.ts',
+    ])
     const withRevisions = having(
       /\bStoredRevision\b|\brevisions\b/,
       files.filter((file) => file.startsWith('manager/')),

@@ -168,7 +168,7 @@ function knownDigestsOf(service: Service | undefined): string[] {
 
 const backoffMs = (failures: number): number => Math.min(pauseMaxMs, pauseMinMs * 2 ** (failures - 1))
 
-/** Undefined if the service has no tag to follow, or a wrong label from an older manager, which is a fault of its own. */
+/** Undefined if the service has no tag to follow, or a wrong label, which is a fault of its own. */
 function watch(tx: ReadTx, { id, spec }: Service, known: Watched | undefined): Watched | undefined {
   const { image, registryAuth } = spec.task.container ?? {}
   const text = spec.labels[followLabel] ?? ''

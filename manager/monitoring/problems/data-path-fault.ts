@@ -1,7 +1,6 @@
 import { asSentence } from '#base/sentence.js'
 import { defaults } from '#model/defaults.js'
 import type { Fault } from '#model/monitoring/problem.js'
-import { parseDataPathMessage } from '#model/monitoring/stored-text.js'
 import { isEncrypted } from '#model/networks/encrypted-option.js'
 import { encryptionAdvice } from '#model/networks/inbound-advice.js'
 import { nodeName, type Node } from '#model/node.js'
@@ -45,7 +44,7 @@ export function describeDataPathFault(
   const { status, description } = node
   const name = nodeName(node)
   const probePort = description?.dataPathProbePort ?? defaults.probePort
-  const cause = asSentence(status.dataPathFault ?? parseDataPathMessage(status.message))
+  const cause = asSentence(status.dataPathFault ?? status.message)
   const doTunnelsWork = typeof answer === 'object' && answer.report.HasWorkingTunnels === true
   return {
     level: doTunnelsWork && !dataPath.needsPlainPath(node.id) ? 'warning' : 'problem',

@@ -2,14 +2,11 @@ import { isDeadHost } from '#model/hosts/outages.js'
 import { nodeSubject, type Fault } from '#model/monitoring/problem.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
 import { nodeName, referenceTo, type Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import { graceMsOf, isPastGrace, isReadmitted, isValidAt, lastValidityOf } from '#pki/certificate-grace.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** The last third of the grace is time enough to act, but a warning of more than a month would be forgotten. */
 const warningMaxMs = 30 * 24 * 3600_000
-/** The first release whose nodes ask for a certificate after their own has ended. */
-const returnsSince = '0.5.0'
 
 /** Returns better texts for the fault of a node that is down, if its certificate is not valid now. */
 export function explainExpiry(tx: ReadTx, nodes: readonly Node[], fault: Fault, nowMs: number): Partial<Fault> {
@@ -30,11 +27,7 @@ export function explainExpiry(tx: ReadTx, nodes: readonly Node[], fault: Fault, 
       remedy: `Run "skep swarm ca --readmit ${referenceTo(node, nodes)}", and start skepd there.`,
     }
   }
-  if (runsAtLeast(node, returnsSince)) return { message: `${message}, and it gets another when it connects.` }
-  return {
-    message: `${message}, and its release cannot ask for another.`,
-    remedy: 'Upgrade skep there, and start skepd. The node then returns by itself.',
-  }
+  return { message: `${message}, and it gets another when it connects.` }
 }
 
 /** These name no node as their place, so that the alert is not folded into the node's, which was sent months ago. */

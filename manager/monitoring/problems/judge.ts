@@ -13,7 +13,7 @@ import { backupRemovalFaults } from './backup-removal-faults.js'
 import { findMissingNode, linkCauses, type JudgedFault } from './causes.js'
 import { channelFaults } from './channel-faults.js'
 import { dataPathFactsOf } from './data-path-fault.js'
-import { explainByDates } from './date-causes.js'
+import { explainByClock } from './clock-cause.js'
 import { explainExpiry, graceFaults } from './expiry-faults.js'
 import { failoverFaults } from './failover-faults.js'
 import { splitVolumeFaults, tornGroupFaults } from './group-faults.js'
@@ -111,7 +111,7 @@ export function* judgeSwarm({ tx, nowMs, answers, requests, services, ofForecast
   for (const fault of faults) if (fault.code === 'node-silent') Object.assign(fault, explainSilence(tx, fault))
   for (const fault of faults)
     if (fault.code === 'node-down') Object.assign(fault, explainExpiry(tx, nodes, fault, nowMs))
-  for (const fault of faults) Object.assign(fault, explainByDates(tx, fault, answers, nowMs))
+  for (const fault of faults) Object.assign(fault, explainByClock(tx, fault, answers))
   linkCauses(tx, faults, nowMs)
   linkTrafficToDependencies(tx, faults)
   linkResults(tx, faults)

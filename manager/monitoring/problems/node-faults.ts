@@ -2,7 +2,7 @@ import { humanDuration } from '#base/human-duration.js'
 import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
 import { defaults } from '#model/defaults.js'
-import { nodeName, referenceTo, restartEffect, statusCauseOf, type Node } from '#model/node.js'
+import { nodeName, referenceTo, restartEffect, type Node } from '#model/node.js'
 import { nodeSubject, swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { isRebooting, rebootLabel, rebootMarkOf } from '#model/hosts/reboot.js'
 import { isDeadHost } from '#model/hosts/outages.js'
@@ -53,7 +53,7 @@ function nodeFaults(
     nodeId: id,
     ...more,
   })
-  if (isDeadHost(node) ? statusCauseOf(status) === 'outdated' : isOutdated(node)) {
+  if (isDeadHost(node) ? status.cause === 'outdated' : isOutdated(node)) {
     const message = `${explainOutdated(name, node.description?.engineVersion ?? '')}. Its containers keep running, but it gets no changes.`
     return [fault('node-outdated', 'problem', message, { remedy: asSentence(outdatedRemedy) })]
   }

@@ -29,7 +29,7 @@ export function privatePortFaults(tx: ReadTx): Fault[] {
     )
 }
 
-/** A container that 0.4.0 has started keeps lacking its private ports in host mode after the node's upgrade. */
+/** A container binds its ports in host mode only when it starts, so one that runs without a private port keeps lacking it. */
 function findUnbound(tx: ReadTx, { id, spec }: Service): Closed[] {
   const ports = splitByWidth(spec.endpoint?.ports ?? []).narrow.filter(({ publishMode }) => publishMode === 'host')
   if (ports.length === 0) return []

@@ -1,9 +1,8 @@
 import { asSentence } from '#base/sentence.js'
-import { scheduleLabels, stopCauseOf, type JobRuns } from '#model/jobs/job-runs.js'
+import { scheduleLabels, type JobRuns } from '#model/jobs/job-runs.js'
 import { parseTimes, readJobSchedule, type JobSchedule } from '#model/jobs/job-schedule.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
-import { parseMissedRuns } from '#model/monitoring/stored-text.js'
 import type { Service } from '#model/service.js'
 import { isPlaced } from '#model/task.js'
 import { keepInFile } from '#model/stacks/file-advice.js'
@@ -66,7 +65,7 @@ function findSchedule(tx: ReadTx, service: Service): JobSchedule | undefined {
 
 function findReplaced({ spec: { name }, runs }: Scheduled): Lateness | undefined {
   const ended = runs.recent.filter(({ state }) => state !== 'running').slice(-replacedRunsMin)
-  if (ended.length < replacedRunsMin || !ended.every((run) => stopCauseOf(run) === 'replaced')) return undefined
+  if (ended.length < replacedRunsMin || !ended.every((run) => run.stopCause === 'replaced')) return undefined
   return {
     message: `The runs of ${name} do not complete. Each is replaced by the next before it ends.`,
     remedy: `See "skep service runs --logs ${name}". If runs need this long, schedule fewer, or use --schedule-overlap skip.`,
@@ -77,6 +76,7 @@ function findReplaced({ spec: { name }, runs }: Scheduled): Lateness | undefined
 function findMissed(tx: ReadTx, { spec: { name }, decisions, runs }: Scheduled): Lateness | undefined {
   const last = decisions?.recent.findLast(({ kind }) => kind === 'run' || kind === 'run-missed')
   if (last?.kind !== 'run-missed' || Math.abs(last.timeMs - schedulesResumedAtMs(tx)) < graceMinMs) return undefined
-  const { summary, cause } = runs.missed ?? parseMissedRuns(last.reason)
+  if (!runs.missed) return undefined
+  const { summary, cause } = runs.missed
   return { message: `${name} ${summary}. ${asSentence(cause)}`, remedy: `Run it now with "skep service run ${name}".` }
 }

@@ -2,7 +2,6 @@ import { deepEqual } from '#model/schema/equality.js'
 import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
 import { hasActivity } from '#model/services/activity.js'
-import { stopCauseOf } from '#model/jobs/job-runs.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import { UpdateState, type Service, type ServiceSpec } from '#model/service.js'
@@ -203,7 +202,7 @@ function stopWaitFaults({ service, nowMs }: ServiceFacts, tasks: readonly Task[]
   ]
 }
 
-/** The answer to a change has named these once, or an older release has stored them without a word. */
+/** The answer to a change names these at most once. */
 function labelFaults({ spec }: Service): ServiceFault[] {
   // The labels of a helper job are skep's own.
   if (isHelperJob(spec)) return []
@@ -232,7 +231,7 @@ function runFaults({ spec: { name }, runs }: Service): ServiceFault[] {
   const run = runs?.recent.findLast(({ state }) => state !== 'running')
   if (!run || run.state === 'complete' || run.stopCause === 'service-stopped') return []
   // A schedule may be set to stop a run in favour of the next.
-  if (run.state === 'stopped' && run !== runs?.recent.at(-1) && stopCauseOf(run) !== 'time-limit') return []
+  if (run.state === 'stopped' && run !== runs?.recent.at(-1) && run.stopCause !== 'time-limit') return []
   const failure = failureOfRun(run)
   const cause = failure ? describeFailure(failure, name) : asSentence(run.error)
   const taskNodeId = chainOf(failure).at(-1)?.nodeId

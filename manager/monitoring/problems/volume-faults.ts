@@ -17,7 +17,6 @@ import { isDeadHost } from '#model/hosts/outages.js'
 import { isDownOrRemoved, diskObstacleOf, NodeState } from '#model/node.js'
 import type { Fault } from '#model/monitoring/problem.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
-import { receivedErrorCode } from '#model/monitoring/stored-text.js'
 import { adviseVolume } from '#model/data/path-gap.js'
 import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
 import { listBackupStatuses } from '../../data/rules/backup-statuses.js'
@@ -169,7 +168,7 @@ function standbyRemedy(
 ): string {
   if (primary.isDown) return lostNodeRemedy(tx, volume, primary)
   if (status.State === 'overdue') return 'A copy may still be running. If copies take this long, raise --copy-every.'
-  if (receivedErrorCode(errorCode, status.Error ?? '') === 'pause-limit')
+  if (errorCode === 'pause-limit')
     return `Run "skep --node ${nodeReference(tx, primary.id, primary.name)} volume create --label skep.max-pause-seconds=SECONDS ${volume}". Otherwise the next attempt is in an hour or more.`
   return problemCodes['standby-late'].remedy
 }

@@ -2,7 +2,7 @@ import { isUnreachable } from '#model/hosts/unreachable-host.js'
 import { NodeState } from '#model/node.js'
 import { isFenced } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
-import { hasSlotAddress, isPlaced, markOf, type NetworkAttachment, type Task } from '#model/task.js'
+import { hasSlotAddress, isPlaced, type NetworkAttachment, type Task } from '#model/task.js'
 import type { ReadTx } from '../../store/store.js'
 import { othersInSlot } from './slot-tasks.js'
 
@@ -40,9 +40,7 @@ export const waitsForOwnAddress = {
 } as const
 
 export function asksForOwnAddress({ status, desiredState }: Task): boolean {
-  return (
-    status.state === TaskState.pending && markOf(status) === 'needs-own-address' && desiredState <= TaskState.running
-  )
+  return status.state === TaskState.pending && status.mark === 'needs-own-address' && desiredState <= TaskState.running
 }
 
 /** Whether packets for the task's addresses go to another task of its slot. Of those that share them, exactly one does not yield. */

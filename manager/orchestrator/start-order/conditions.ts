@@ -2,7 +2,7 @@ import type { Node } from '#model/node.js'
 import { StartCondition, UpdateState, type Service, type ServiceDependency } from '#model/service.js'
 import { shortName, stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
-import { markOf, type Task } from '#model/task.js'
+import { type Task } from '#model/task.js'
 import { isOneMember } from '#model/services/service-cluster.js'
 import { isBack, lacksPrimary, passesOrIsReplica } from '#model/services/traffic.js'
 import { mayEnd } from '#model/services/restart-policy.js'
@@ -41,7 +41,7 @@ function listUnmet(service: Service, view: DependencyView): ServiceDependency[] 
 function listInherited({ startOrder }: Service, name: string, view: DependencyView): ServiceDependency[] {
   const migration = view.service(name)
   if (!migration || startOrder?.readyVersion !== undefined) return []
-  const isImported = view.tasks(migration.id).some(({ status }) => markOf(status) === 'imported')
+  const isImported = view.tasks(migration.id).some(({ status }) => status.mark === 'imported')
   if (!isImported && !startOrder?.wasStopped) return []
   // One that was removed or set back since would hold the waiter for ever.
   return (migration.spec.before?.dependsOn ?? []).filter(({ service }) => {

@@ -13,7 +13,6 @@ import { isDownOrRemoved } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, isWanted, type Task } from '#model/task.js'
-import { proofOfCompleted } from '../../stacks/judge.js'
 import { membersOf } from '../../stacks/rules/members.js'
 import type { ReadTx } from '../../store/store.js'
 import { findReplicaSet, hasPrimary } from '../rules/newest-members.js'
@@ -48,8 +47,7 @@ export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number)
   if (phase !== 'starting') return restore
   const revision = tx.get('stack', stack)?.revisions.find(({ number }) => number === restore.revision)
   if (revision?.outcome === 'running') return restore
-  const proof = revision && proofOfCompleted(revision)
-  if (proof) return asDone(restore, proof, nowMs)
+  if (revision?.outcome === 'completed' && revision.proof) return asDone(restore, revision.proof, nowMs)
   return fail((revision && failureOfRevision(revision)) ?? { kind: 'stack-changed' })
 }
 

@@ -81,8 +81,7 @@ export function findVerdictAfter(
   if (!rollback) return revision.afterRollback ?? (isNewest && awaitsRecheck(revision) ? {} : undefined)
   const [failure, { proof }] = [failureOfRevision(rollback), rollback]
   if (rollback.outcome === 'running') return {}
-  // A leader of 0.5.0 has not asked the sites.
-  if (!proof && (!failure || hasCompleted(rollback))) return undefined
+  if (!proof && !failure) return undefined
   return { ...(failure && { failure: withoutOutput(failure) }), ...(proof && { proof }) }
 }
 

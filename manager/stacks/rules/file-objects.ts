@@ -20,7 +20,7 @@ export function isFromStackFile(tx: ReadTx, kind: FileObjectKind, object: FileOb
   return stack !== undefined && (object.isFromFile ?? isProvedByHistory(tx, stack, kind, object))
 }
 
-/** The field for a new object. Outside of stacks there is nothing to record, and older managers do not tell. */
+/** The field for a new object. Outside of stacks there is nothing to record. */
 export function originOf({ labels }: Annotations, isFromFile: boolean | undefined): { isFromFile?: boolean } {
   return isFromFile !== undefined && stackLabel in labels ? { isFromFile } : {}
 }
@@ -32,11 +32,11 @@ export function recordOrigin(tx: WriteTx, kind: FileObjectKind, id: string, isFr
   if (stackLabel in object.spec.labels) tx.update(kind, { ...object, isFromFile })
 }
 
-/** For objects that an older manager has stored, until the next deployment names them. In doubt, they stay. */
+/** For an object whose origin is not recorded, until a deployment names it. It takes several tables to tell. In doubt, it stays. */
 function isProvedByHistory(tx: ReadTx, stack: string, kind: FileObjectKind, { id, spec, meta }: FileObject): boolean {
   if (kind === 'network' && spec.name === `${stack}_default`) return true
   const record = tx.get('stack', stack)
-  // A stack without a history is older than deployers, who are the only ones to need the label on other objects.
+  // Only deployers need the label on other objects, and no deployer has written a stack that has no history.
   // A service without a version is being written, perhaps by the deployment that begins the history.
   if (!record)
     return tx

@@ -1,11 +1,10 @@
 /* What a followed stack runs now: its services are compared with the revision that a commit has made. */
 import { withReplacedDirectories } from '#model/data/directory-move.js'
 import { deploysNewImages, followedTagOf, isImageFollower, withImage } from '#model/images/followed-image.js'
-import { isSameImageName, pinnedIdsOf } from '#model/images/pinned-image.js'
 import { isJobMode, type ServiceSpec } from '#model/service.js'
 import type { RunningCommit, ServiceDifference } from '#model/stacks/running-commit.js'
 import { mayReturnTo, type StackEntry, type StoredRevision } from '#model/stacks/stack-record.js'
-import { buildInputsLabel, isGitFollower, type StackSource } from '#model/stacks/stack-source.js'
+import { isGitFollower, type StackSource } from '#model/stacks/stack-source.js'
 import { isSameRevision, membersOf, toComparable } from './members.js'
 import { isFromStackFile } from './file-objects.js'
 import { objectsAt } from './stack-entries.js'
@@ -15,31 +14,12 @@ import type { ReadTx } from '../../store/store.js'
 /** Undefined until a deployment of the stack has worked. */
 export function findRunning(tx: ReadTx, source: StackSource): RunningCommit | undefined {
   const revisions = listKnownRevisions(tx, source)
-  const base = findBase(source, revisions, Infinity)
+  const base = findBase(revisions, Infinity)
   if (!base) return undefined
   const { applied, head } = source
   const commit = base.commit ?? (applied && (applied.revision ?? 0) < base.number ? applied.commit : '')
-  // The revisions of 0.4.0 have no subject.
   const subject = base.subject ?? (head?.commit === commit ? head.subject : '')
-  const differences = listDifferences(tx, source.id, base, revisions)
-  const outdated = listOutdated(tx, source, base).filter(
-    (one) => !differences.some(({ service }) => service === one.service),
-  )
-  return { commit, subject, differences: [...differences, ...outdated] }
-}
-
-/** 0.4.0 has given a build only to the service with `build`, and has left an earlier one to others that name the image. */
-function listOutdated(tx: ReadTx, { id }: StackSource, base: StoredRevision): ServiceDifference[] {
-  const specs = [...objectsAt(tx, id, 'service', base.number).values()].flatMap(({ service }) => service ?? [])
-  const built = specs.filter(({ labels }) => buildInputsLabel in labels)
-  const isOutdated = ({ task }: ServiceSpec): boolean => {
-    const ids = pinnedIdsOf(task)
-    const builtIds = built
-      .filter((one) => isSameImageName(one.task.container?.image ?? '', task.container?.image ?? ''))
-      .flatMap((one) => pinnedIdsOf(one.task))
-    return ids.length > 0 && builtIds.length > 0 && !ids.some((one) => builtIds.includes(one))
-  }
-  return specs.filter(isOutdated).map(({ name }) => ({ service: name, kind: 'outdated', details: [] }))
+  return { commit, subject, differences: listDifferences(tx, source.id, base, revisions) }
 }
 
 /** Oldest first, with those that have left the history but are still a base. */
@@ -51,11 +31,7 @@ export function listKnownRevisions(tx: ReadTx, { id, dropped }: StackSource): St
  * The base of the revision `number` is the last commit's revision that has worked, and that no rollback has undone. If
  * c1 made revision 1, c2 made revision 2, revision 3 rolled back to 1 and revision 4 is a hotfix, the base of 4 is 1.
  */
-export function findBase(
-  { applied }: StackSource,
-  revisions: readonly StoredRevision[],
-  number: number,
-): StoredRevision | undefined {
+export function findBase(revisions: readonly StoredRevision[], number: number): StoredRevision | undefined {
   const line: StoredRevision[] = []
   let newest = number
   for (const revision of revisions.toReversed()) {
@@ -66,9 +42,7 @@ export function findBase(
   }
   const isWhole = ({ cause, actor }: StoredRevision): boolean =>
     cause === 'found' || (cause === 'deploy' && !isImageFollower(actor))
-  // 0.4.0 has not kept the base when it left the history. The oldest revision is then the closest to it.
-  const isLost = applied !== undefined && (applied.revision ?? 0) < (revisions[0]?.number ?? 0)
-  return line.find(({ actor }) => isGitFollower(actor)) ?? line.find(isWhole) ?? (isLost ? line.at(-1) : undefined)
+  return line.find(({ actor }) => isGitFollower(actor)) ?? line.find(isWhole)
 }
 
 function listDifferences(

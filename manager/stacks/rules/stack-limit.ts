@@ -13,7 +13,7 @@ export function explainStackLimit(tx: ReadTx, stack: string): string | undefined
     const limit = grants.find(({ kind }) => kind === 'max-stacks')
     if (!limit || !matchesStack(pattern, stack)) continue
     const stacks = listStacksWithServices(tx)
-    // 0.4.0 let any number of stacks follow. Those that are still waiting must not block each other.
+    // More stacks may follow than a later grant allows. Those that are still waiting must not block each other.
     const following = tx.get('stackSource', stack) ? [] : tx.list('stackSource').map(({ id }) => id)
     const present = [...new Set([...stacks, ...following])].filter((name) => matchesStack(pattern, name)).sort()
     if (stacks.has(stack) || present.length < Number(limit.value)) continue

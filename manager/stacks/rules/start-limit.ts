@@ -31,6 +31,4 @@ export function startLeftMs(tx: ReadTx, service: Service, task: Task, nowMs: num
   return startLimitMsOf(tx, service) - Math.max(0, nowMs - startingSinceMsOf(task))
 }
 
-/** A leader of 0.5.0 may have dropped the time. */
-export const startingSinceMsOf = ({ status }: Task): number =>
-  status.startingSinceMs ?? status.appliedAtMs ?? status.timestampMs
+export const startingSinceMsOf = ({ status }: Task): number => status.startingSinceMs ?? status.timestampMs

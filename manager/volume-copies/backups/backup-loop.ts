@@ -6,6 +6,7 @@ import { hasEnded } from '#model/data/volume-move.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import { upgradeSchedule } from '#model/upgrade/failures.js'
 import { readReports, type Report } from './backup-reports.js'
 import { confinePlan } from './confined-plans.js'
 import { holdsSchedules, withoutHeldTime } from '../../activities/rules/schedule-hold.js'
@@ -218,7 +219,7 @@ function nextRecord(
   const old = tx.get('volumeBackup', id)
   const isNews = old?.schedule && report && report.progress.endedMs > old.schedule.endedMs
   const known: ScheduleState | undefined =
-    old?.schedule && (isNews ? withProgress(old.schedule, report.progress) : old.schedule)
+    old?.schedule && (isNews ? upgradeSchedule(withProgress(old.schedule, report.progress)) : old.schedule)
   const state = withoutHeldTime(tx, applySettings(known, plan, nowMs))
   // A node must not choose the secret that a later restore sends to it, nor the repository.
   const made: LastBackup | undefined =

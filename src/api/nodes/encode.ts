@@ -4,7 +4,6 @@ import {
   diskFaultOf,
   diskObstacleOf,
   nodeSpec,
-  statusCauseOf,
   type Node,
   type NodeDescription,
   type NodeStatusCause,
@@ -40,7 +39,7 @@ function statusMessage(node: Node): string {
 }
 
 function causeOf(node: Node): NodeStatusCause | undefined {
-  if (node.status.state !== 'ready' || diskObstacleOf(node) === undefined) return statusCauseOf(node.status)
+  if (node.status.state !== 'ready' || diskObstacleOf(node) === undefined) return node.status.cause
   return diskFaultOf(node)?.kind ?? 'short-of-space'
 }
 

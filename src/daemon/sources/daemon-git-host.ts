@@ -31,6 +31,5 @@ export function daemonGitHost(deps: DaemonGitHostDeps): GitHost & { serveWith(se
     serveWith,
     readBranchCommits: async (...question) => (await load()).readBranchCommits(...question),
     checkOut: async (...request) => (await load()).checkOut(...request),
-    listSubmodules: async (...request) => (await load()).listSubmodules(...request),
   }
 }

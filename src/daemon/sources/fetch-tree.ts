@@ -60,25 +60,6 @@ export class TreeFetcher {
     return { commit, subject: text.slice(commit.length, 1_000).trim(), gaps: await this.closeLeftOut() }
   }
 
-  /** As `GitHost.listSubmodules`. It writes no files of the commit. */
-  async listSubmodules(): Promise<string[]> {
-    const visit = async (address: RepositoryAddress, commit: string): Promise<void> => {
-      const gitDir = await this.createRepository()
-      const end = await this.download(gitDir, address, ['--depth=1'], [commit])
-      if (end.code !== 0) await this.downloadHistory(gitDir, address, commit)
-      for (const { url, pinned } of await this.readTree(gitDir, commit)) {
-        this.access.name(address, url)
-        const inner = this.access.locate(address, url)
-        if ('refusal' in inner) continue
-        this.countSubmodule()
-        // A submodule that is gone must not hold up the commit that removes it.
-        await visit(inner, pinned).catch(() => this.signal.throwIfAborted())
-      }
-    }
-    await visit(parseRepositoryAddress(this.access.repository.url), this.request.polledCommit)
-    return this.access.repository.submodules ?? []
-  }
-
   /** Returns the option that names its git directory. Submodules have ids of the same kind as their parent. */
   private async createRepository(): Promise<string> {
     const gitDir = `--git-dir=/work/git-${this.left.submodules}`

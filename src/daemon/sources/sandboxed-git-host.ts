@@ -54,18 +54,6 @@ export class SandboxedGitHost implements GitHost {
     )
   }
 
-  async listSubmodules(request: CheckoutRequest, signal: AbortSignal): Promise<string[]> {
-    const folder = join(this.deps.checkouts, this.deps.ids.hexId().slice(0, 12))
-    const late = (): Error => invalid(`fetching the commit took more than ${fetchMinutesMax} minutes`)
-    using limit = new TimeLimit(this.deps.clock, fetchMinutesMax * 60_000, late, signal)
-    try {
-      await createSandboxFolder(folder)
-      return await new TreeFetcher(this.deps, request, folder, limit.signal).listSubmodules()
-    } finally {
-      await removeTree(folder)
-    }
-  }
-
   async checkOut(request: CheckoutRequest, signal: AbortSignal): Promise<Checkout> {
     const { clock, mountPoint, builds } = this.deps
     const id = this.deps.ids.hexId().slice(0, 12)

@@ -11,8 +11,7 @@ import { isNamed } from './git.js'
 
 /** Whoever can push chooses the URL of a submodule. It may not lead a manager, or the stack's credentials, just anywhere. */
 export class SubmoduleAccess {
-  /** With the submodules that `name` has added. */
-  repository: Repository
+  readonly repository: Repository
   private readonly own: RepositoryAddress
   /** The URLs that the credentials would have to be given for. */
   private readonly unnamed = new Set<string>()
@@ -20,13 +19,6 @@ export class SubmoduleAccess {
   constructor(private readonly request: CheckoutRequest) {
     this.repository = request.settings.repository
     this.own = parseRepositoryAddress(request.settings.repository.url)
-  }
-
-  /** Gives the credentials for a submodule, if it is on the repository's server. */
-  name(parent: RepositoryAddress, url: string): void {
-    const address = tryToLocate(parent, url)
-    if ('refusal' in address || !isSameServer(address, this.own) || !this.lacksCredentials(address)) return
-    this.repository = { ...this.repository, submodules: [...(this.repository.submodules ?? []), address.url] }
   }
 
   /** The address to fetch from, or the reason why there is none. */

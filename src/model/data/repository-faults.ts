@@ -1,6 +1,5 @@
 import { StatusError, type ErrorKind } from '#base/errors.js'
 import type { RepositoryFault, ScheduleState } from './backup-record.js'
-import { hasOldRepositoryFault } from '../monitoring/stored-text.js'
 
 export function describeRepositoryFault(fault: RepositoryFault, repository: string): string {
   return {
@@ -23,10 +22,10 @@ export function repositoryError(fault: RepositoryFault, repository: string, rest
 
 /** Whether the error of the schedule shows this fault. Without `repository`, damage to any repository counts. */
 export function hasRepositoryFault(
-  { error, unusable }: Pick<ScheduleState, 'error' | 'unusable'>,
+  { unusable }: Pick<ScheduleState, 'unusable'>,
   fault: RepositoryFault,
   repository?: string,
 ): boolean {
-  if (!unusable) return hasOldRepositoryFault(error, fault, repository)
+  if (!unusable) return false
   return unusable.faults.includes(fault) && (repository === undefined || repository === unusable.repository)
 }

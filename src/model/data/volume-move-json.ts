@@ -2,7 +2,6 @@ import { durationAtMost } from '#base/human-duration.js'
 import { humanSize } from '#base/byte-size.js'
 import { rfc3339 } from '#base/clock.js'
 import { shortDuration } from '#base/human-duration.js'
-import { isOldMembersApart } from '../monitoring/stored-text.js'
 import { encodeFailoverVerdict, type FailoverVerdictJson } from './failover-verdicts.js'
 import type { LeftDataJson } from './node-data-json.js'
 import {
@@ -170,7 +169,7 @@ export function encodePromotionPlan(plan: PlannedPromotion): PromotionPlanJson {
 export function describePlannedMove(move: PlannedMoveJson): string {
   const { Volumes, Services, TargetName, Problem, TotalBytes = 0, LikelyPauseSeconds = 0 } = move
   const volumes = Volumes.join(', ')
-  if (staysByChoice(move)) return `${volumes}: stays, because ${Problem}`
+  if (move.KeepsMembersApart) return `${volumes}: stays, because ${Problem}`
   if (Problem !== '') return `${volumes}: cannot move: ${Problem}`
   const pause = `; ${Services.join(', ')} pauses for about ${shortDuration(LikelyPauseSeconds * 1e9)}, plus its time to stop and start`
   return `${volumes}: moves ${humanSize(TotalBytes, 3)} to ${TargetName}${Services.length > 0 ? pause : ''}`
@@ -190,10 +189,7 @@ export const moveAwaitsMembers = ({ Phase: phase, Error: error }: VolumeMoveJson
   awaitsMembers({ phase, error })
 
 /** Whether the plan says that volumes would have to move, and cannot. */
-export const isImpossibleMove = (move: PlannedMoveJson): boolean => move.Problem !== '' && !staysByChoice(move)
-
-const staysByChoice = ({ KeepsMembersApart, Problem }: PlannedMoveJson): boolean =>
-  KeepsMembersApart ?? isOldMembersApart(Problem)
+export const isImpossibleMove = (move: PlannedMoveJson): boolean => move.Problem !== '' && !move.KeepsMembersApart
 
 /** Whether the move is under way, has failed, or may have left writes on its source that are not set aside yet. */
 export function isUnfinishedMove(move: VolumeMoveJson): boolean {

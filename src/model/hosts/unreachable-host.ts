@@ -1,4 +1,4 @@
-import { NodeState, statusCauseOf, type Node } from '../node.js'
+import { NodeState, type Node } from '../node.js'
 
 /** A TCP port of a host. Its kernel accepts or refuses a connection there, whatever state skepd is in. */
 export interface HostPort {
@@ -14,5 +14,5 @@ export type ProbeHost = (ports: readonly HostPort[], signal: AbortSignal) => Pro
  * but the replacement of tasks without data still waits for `down`.
  */
 export function isUnreachable(node: Pick<Node, 'status'> | undefined): boolean {
-  return node?.status.state === NodeState.unknown && statusCauseOf(node.status) === 'unreachable'
+  return node?.status.state === NodeState.unknown && node.status.cause === 'unreachable'
 }

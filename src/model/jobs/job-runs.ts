@@ -1,5 +1,4 @@
 import type { Failure } from '../monitoring/failure.js'
-import { parseStopCause } from '../monitoring/stored-text.js'
 
 export const scheduleLabel = 'skep.schedule'
 
@@ -30,12 +29,8 @@ export interface JobRun {
   error: string
   /** Set if a task has failed it. Read it with `failureOfRun`. */
   failure?: Failure
-  /** Read it with `stopCauseOf`. */
+  /** Set if it was stopped. */
   stopCause?: 'replaced' | 'time-limit' | 'swarm-restored' | 'service-stopped'
-}
-
-export function stopCauseOf({ state, stopCause, error }: JobRun): JobRun['stopCause'] {
-  return state === 'stopped' ? (stopCause ?? parseStopCause(error)) : undefined
 }
 
 /** The two parts of the reason of the decision `run-missed`. */

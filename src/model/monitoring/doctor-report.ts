@@ -1,7 +1,6 @@
 import type { ProblemCode } from './problem-codes.js'
 import type { SubjectJson } from './problem-json.js'
 import type { FailureJson } from './failure-json.js'
-import { isOldSessionFinding } from './stored-text.js'
 
 /** The answer of `skep doctor` and `GET /skep/v1/doctor`. */
 export interface DoctorReport {
@@ -9,7 +8,7 @@ export interface DoctorReport {
   Hosts: HostReport[]
   /** Findings that only a comparison of hosts shows. Empty unless a manager was asked. */
   Between: Finding[]
-  /** Findings about services. Absent unless a manager was asked, and before 0.2.0. */
+  /** Findings about services. Absent unless a manager was asked. */
   Services?: Finding[]
 }
 
@@ -49,7 +48,7 @@ export interface Finding {
   Remedy?: string
   /** The failure of a task or an update that the message is about. */
   Failure?: FailureJson
-  /** The kind of problem. Absent if the level is `ok`, and from older daemons. */
+  /** The kind of problem. Absent if the level is `ok`. */
   Code?: ProblemCode
   /** A node leaves it out if the finding is about the node itself. */
   Subject?: SubjectJson
@@ -82,6 +81,6 @@ export const addressUse = { management: 'management', dataPath: 'data-path' } as
 /** Each node reports the end of the swarm's root, which the managers see for themselves. */
 export const isAboutRoot = ({ Code }: Finding): boolean => Code === 'authority-expiring'
 
-export function isAboutSession({ Code, Key, Message }: Finding): boolean {
-  return Key ? Code === 'membership-broken' && Key === sessionKey : isOldSessionFinding(Message)
+export function isAboutSession({ Code, Key }: Finding): boolean {
+  return Code === 'membership-broken' && Key === sessionKey
 }

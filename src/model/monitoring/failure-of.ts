@@ -1,7 +1,7 @@
-/* These functions return the failure that a record has stored. An older release stored only a text, which they parse. */
+/* These functions return the failure that a record has stored. One of an unknown kind is replaced by the record's text. */
 import { hasRestoreEnded, type StackRestore } from '../backups/stack-restore.js'
 import type { JobRun } from '../jobs/job-runs.js'
-import { FailureAction, UpdateState, type Service, type StartOrder } from '../service.js'
+import { UpdateState, type Service, type StartOrder } from '../service.js'
 import type { Decision } from '../services/decision.js'
 import type { RolloutRecord } from '../services/rollout-record.js'
 import type { Revision } from '../stacks/stack-history.js'
@@ -9,18 +9,14 @@ import type { Task, TaskStatus } from '../task.js'
 import { TaskState } from '../task-state.js'
 import { shortened, withoutOutput, type Failure } from './failure.js'
 import { failureMessage } from './failure-message.js'
+import { plainFailure, readFailure } from './plain-failure.js'
 import type { Restart } from './problem.js'
-import * as stored from './stored-failure.js'
 
 /** Returns undefined if the task has no error. */
-export function failureOfStatus(
-  status: Pick<TaskStatus, 'state' | 'message' | 'err' | 'failure'>,
-): Failure | undefined {
+export function failureOfStatus(status: Pick<TaskStatus, 'state' | 'err' | 'failure'>): Failure | undefined {
   if (status.err === '') return undefined
-  return (
-    stored.ifKnown(status.failure) ??
-    stored.parseTaskStatus(status.err, status.message, status.state > TaskState.running)
-  )
+  const kind = status.state > TaskState.running ? 'error' : 'obstacle'
+  return readFailure(status.failure, status.err, kind) ?? plainFailure(status.err, kind)
 }
 
 /** Returns why the task waits or has ended, even if it has no error. The result is short enough to store with its service. */
@@ -49,56 +45,46 @@ export function isLostWithHost(failure: Failure | undefined): boolean {
 }
 
 export function failureOfRestart({ error, failure }: Restart): Failure {
-  return stored.ifKnown(failure) ?? (error === '' ? { kind: 'exited', exitCode: 0 } : stored.parseTaskError(error))
+  return readFailure(failure, error) ?? { kind: 'exited', exitCode: 0 }
 }
 
 /** Returns what the tasks of a service's new version wait for, or undefined if that is not known yet. */
 export function failureOfStartOrder(order: StartOrder | undefined): Failure | undefined {
   if (!order?.waitsFor) return undefined
-  return stored.ifKnown(order.failure) ?? stored.parseTaskError(order.waitsFor, false)
+  return readFailure(order.failure, order.waitsFor, 'obstacle')
 }
 
 /** Returns why the last update is paused, or was rolled back automatically. A canary that waits for a decision has not failed. */
-export function failureOfUpdate({ spec, updateStatus: status, canary }: Service): Failure | undefined {
+export function failureOfUpdate({ updateStatus: status, canary }: Service): Failure | undefined {
   const isPaused = status?.state === UpdateState.paused || status?.state === UpdateState.rollbackPaused
   const text = isPaused ? status.message : status?.rollbackReason
-  if (!status || text === undefined || canary?.isWaiting) return undefined
-  const rollsBack = spec.update?.failureAction === FailureAction.rollback
-  const failure = stored.ifKnown(status.failure)
-  if (failure) return failure
-  const parsed = stored.parseUpdateMessage(text, rollsBack) ?? stored.parseTaskError(text)
-  const warning = isPaused ? undefined : stored.parseRollbackWarning(status.message, text)
-  return { ...parsed, ...(warning && { warning }) }
+  return text === undefined || canary?.isWaiting ? undefined : readFailure(status?.failure, text)
 }
 
 const hasFailed = (outcome: string): boolean => outcome === 'failed' || outcome === 'rolled_back'
 
 export function failureOfRollout({ outcome, message, failure }: Omit<RolloutRecord, 'id'>): Failure | undefined {
-  return hasFailed(outcome) ? (stored.ifKnown(failure) ?? stored.parseVerdict(message)) : undefined
+  return hasFailed(outcome) ? readFailure(failure, message) : undefined
 }
 
 export function failureOfRevision(revision: Pick<Revision, 'outcome' | 'message' | 'failure'>): Failure | undefined {
-  if (!hasFailed(revision.outcome)) return undefined
-  return stored.ifKnown(revision.failure) ?? stored.parseRevisionMessage(revision.message)
+  return hasFailed(revision.outcome) ? readFailure(revision.failure, revision.message) : undefined
 }
 
 /** Returns why the restore has failed, or what it waits for. */
-export function failureOfRestore(
-  restore: Pick<StackRestore, 'phase' | 'error' | 'failure' | 'revision' | 'isMixed'>,
-): Failure | undefined {
-  const { phase, error, revision, isMixed } = restore
-  if (error === '') return undefined
-  const known = stored.ifKnown(restore.failure) ?? stored.parseRestoreError(error)
-  if (known) return known
-  if (phase === 'failed' && revision > 0 && !isMixed) return stored.parseRevisionMessage(error)
-  return { kind: phase === 'no-room' ? 'no-room' : hasRestoreEnded(phase) ? 'error' : 'obstacle', detail: error }
+export function failureOfRestore({
+  phase,
+  error,
+  failure,
+}: Pick<StackRestore, 'phase' | 'error' | 'failure'>): Failure | undefined {
+  return error === '' ? undefined : readFailure(failure, error, hasRestoreEnded(phase) ? 'error' : 'obstacle')
 }
 
-export function failureOfDecision({ kind, reason, failure }: Omit<Decision, 'timeMs'>): Failure | undefined {
-  return kind === 'wake-failed' ? (stored.ifKnown(failure) ?? stored.parseWakeFailure(reason)) : undefined
+export function failureOfDecision({ reason, failure }: Omit<Decision, 'timeMs'>): Failure | undefined {
+  return readFailure(failure, reason)
 }
 
 /** Returns undefined unless the run has failed because one of its tasks has. */
 export function failureOfRun({ error, failure }: Pick<JobRun, 'error' | 'failure'>): Failure | undefined {
-  return stored.ifKnown(failure) ?? stored.parseRunError(error)
+  return readFailure(failure, error)
 }

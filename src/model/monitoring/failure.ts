@@ -2,7 +2,7 @@ import { withoutSecrets } from './problem-text.js'
 
 /*
  * A failure is data, stored beside the text of the same record. `failure-message.ts` makes that text from it, and
- * `failure-text.ts` the sentences for users. Read it with the functions of `stored-failure.ts`: a node of 0.4.0 drops it.
+ * `failure-text.ts` the sentences for users. Read it with the functions of `failure-of.ts`.
  */
 
 /** Each kind names the fields that it uses. */

@@ -70,7 +70,7 @@ export const isStartingStatus = (status: number | undefined): boolean =>
 export interface PortReply {
   result: 'answered' | 'accepted' | 'refused' | 'silent'
   status?: number | undefined
-  /** Why a browser would show no page: it is redirected for ever, or the connection ends without a byte. Nodes of 0.5.0 omit it. */
+  /** Why a browser would show no page: it is redirected for ever, or the connection ends without a byte. */
   flaw?: 'redirect-loop' | 'empty' | undefined
 }
 

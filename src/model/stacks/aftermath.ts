@@ -4,7 +4,7 @@ import { describeRecheck, encodeRecheck, isFailing, type Recheck, type RecheckJs
 
 /** The state of a stack whose newest revision is a rollback of its code, or a failed one that the leader takes care of. */
 export interface Aftermath {
-  /** Whether the stack works after the rollback. Absent if nothing has gone back, or an older leader has judged it. */
+  /** Whether the stack works after the rollback. Absent if nothing has gone back, or the rollback was superseded. */
   verdict?: Recheck
   /** The services that still have a later version. */
   keptServices: string[]

@@ -1,9 +1,6 @@
 import type { ServiceSpec } from '../service.js'
 
-/**
- * The `container_name` of a service, which tells that name from its other aliases. It does not
- * begin with `skep.`, because older managers refuse such a label from a deployer if they do not know it.
- */
+/** The `container_name` of a service, which tells that name from its other aliases. */
 export const containerNameLabel = 'compose.container-name'
 
 /** In lower case. */

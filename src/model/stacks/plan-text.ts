@@ -31,7 +31,6 @@ export function planLines(plan: ChangePlanJson, prefix: string): string[] {
   // Only at the start of a name: the stack `shop` may have a service `shop_db`, or the image `me/shop_db`.
   const stripPrefix = (text: string): string =>
     text.replaceAll(prefix, (found, at: number) => (/[\w./-]/.test(text.charAt(at - 1)) ? found : ''))
-  // Managers of 0.1.0 give no warnings.
   const warnings = changes.flatMap((change) => change.Warnings ?? []).map((warning) => `warning: ${warning}`)
   return [
     ...headlineLines(plan),
@@ -98,7 +97,6 @@ function effectsOf(change: Change): string[] {
       : [`pauses at the canary with ${tasks(change.AfterCanary)} left to update`]),
     ...(started > 0 ? [`starts ${tasks(started)}`] : []),
     ...(stopped > 0 ? [`stops ${tasks(stopped)}`] : []),
-    // Older managers do not say it.
     ...(change.WaitsFor ? [change.WaitsFor] : []),
   ]
 }

@@ -20,7 +20,7 @@ export function projectPathsOf(labels: Readonly<Record<string, string>> | undefi
   }
 }
 
-/** The paths that a user has called data. They are a list under the key `data`, which earlier releases skip. */
+/** The paths that a user has called data. They are a list under the key `data`. */
 export function answeredDataOf(labels: Readonly<Record<string, string>> | undefined): unknown[] {
   try {
     const { data } = JSON.parse(labels?.[projectPathsLabel] ?? '{}') as { data?: unknown }

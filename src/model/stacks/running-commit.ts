@@ -9,8 +9,7 @@ export interface RunningCommit {
 /** Restarts, autoscaling, sleep and new digests of a followed image make no difference. */
 export interface ServiceDifference {
   service: string
-  /** `outdated`: it has an earlier build of an image that the commit builds. */
-  kind: 'changed' | 'removed' | 'added' | 'outdated'
+  kind: 'changed' | 'removed' | 'added'
   /** For a changed service, in the words of a plan. They have no values. */
   details: string[]
   /** The other commit that has the service like this, if the history has one. */

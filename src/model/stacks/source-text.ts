@@ -28,7 +28,6 @@ export function describeRunning({ Commit: commit, Subject: subject }: RunningCom
 /** A sentence for each service that differs from the running commit. */
 export function describeDifferences({ Differences: differences }: RunningCommitJson): string[] {
   return differences.map(({ Service: service, Kind: kind, Details: details, Commit: commit }) => {
-    if (kind === 'outdated') return `${service} has the build of an earlier commit.`
     if (commit === undefined) return `${service} was ${kind}${details.length > 0 ? ` (${listSome(details)})` : ''}.`
     return `${service} was ${kind} by commit ${describeCommit(commit)}.`
   })

@@ -47,6 +47,5 @@ export interface ForkPlanJson {
   Bytes: number
   Notes: string[]
   Concerns: string[]
-  /** Absent in 0.5.0. */
-  Without?: string[]
+  Without: string[]
 }

@@ -55,14 +55,14 @@ export interface Revision {
   /** Why it has failed or was rolled back. Read it with `failureOfRevision`. */
   failure?: Failure
   endedAtMs?: number
-  /** It has recovered after its failure. In 0.5.0, this also stood for `hasRun`. */
+  /** It has recovered after its failure. */
   hasWorked?: boolean
   /**
    * It is not known to work, but its tasks have run, and a rollback may lead to it: the next revision came too soon for a
    * verdict, or the stack was no better before.
    */
   hasRun?: boolean
-  /** What the judge has seen of a revision that has completed or recovered. The verdicts of 0.5.0 have none. */
+  /** What the judge has seen of a revision that has completed or recovered. */
   proof?: Proof
   /** The answers of the sites, if they have failed it or still keep it open. */
   findings?: Findings

@@ -38,7 +38,7 @@ export interface StoredRevision extends Omit<Revision, 'summary' | 'snapshot'> {
   isUntried?: boolean
   /** The time of the snapshot or backup whose data it has brought back. */
   restoredTimeMs?: number
-  /** Kept until the verdict. Absent if that is not known, as for a revision that 0.5.0 has begun. */
+  /** Kept until the verdict. Absent if nobody has looked. */
   faultsBefore?: FaultsBefore
 }
 

@@ -30,7 +30,7 @@ export interface StackSource {
   failedDigests: string[]
   /** The concerns that a person has approved for the change with this digest. See `listConcerns`. */
   approval?: { digest: string; concerns: string[] }
-  /** The last builds, the oldest first. A leader of 0.4.0 forgets them, which costs only their logs. */
+  /** The last builds, the oldest first. */
   builds?: SourceBuild[]
   /** Revisions that have left the history, but that `findBase` still needs. The entries of their services are kept too. */
   dropped?: { revisions: StoredRevision[] }
@@ -62,7 +62,7 @@ export interface Repository {
   publicKey: string
   /** The URLs of the further repositories that the token or the deploy key may be used for. */
   submodules?: string[]
-  /** Absent if 0.4.0 has stored the credentials, until `inheritSubmodules` has filled the list. */
+  /** Always true in the store. Without it, a leader of the previous release would add submodules to the list by itself. */
   hasNamedSubmodules?: boolean
 }
 
@@ -85,7 +85,7 @@ export interface SourceHead {
   state: 'deploying' | 'applied' | 'waiting' | 'held' | 'failed' | 'skipped'
   /** Why it has failed, or the plan that waits. It may quote files, so it is not for viewers. */
   message: string
-  /** Where it has failed. Absent if a leader of 0.4.0 has recorded that. */
+  /** Where it has failed, if that is known. */
   failedStep?: 'fetch' | 'render' | 'build' | 'plan'
   /** These two are of the plan that waits. */
   planId: string

@@ -54,7 +54,7 @@ export interface VolumeRemoval {
   error: string
   /** Set if it stays for a service, which no further attempt changes. */
   isNeeded?: boolean
-  /** A node of 0.4.0 does not say it, and keeps nothing. */
+  /** Set if it was removed. */
   fate?: DataFate
 }
 

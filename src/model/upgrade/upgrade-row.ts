@@ -9,6 +9,7 @@
 import { backupRows } from './backup-rows.js'
 import type { Converters } from './converter.js'
 import { dataRows } from './data-rows.js'
+import { failureRows } from './failures.js'
 import { stackRows } from './stack-rows.js'
 import { swarmRows } from './swarm-rows.js'
 
@@ -19,5 +20,7 @@ const converters: Converters = { ...swarmRows, ...stackRows, ...dataRows, ...bac
  * for a row of a network's table.
  */
 export function upgradeRow<Row extends object>(table: string, row: Row): Row {
-  return (converters[table]?.(row as never) ?? row) as Row
+  // Failures are in the tables of every area.
+  const withFailures = failureRows[table]?.(row as never) ?? row
+  return (converters[table]?.(withFailures as never) ?? withFailures) as Row
 }

@@ -1,7 +1,6 @@
 import { Metadata, status as Status, type ServiceError } from '@grpc/grpc-js'
-import { errorCodeOf, kindOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
+import { parseErrorCode, errorCodeOf, kindOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
 import { errorKinds, grpcMessageLengthMax, grpcStatusCodes } from '#base/grpc-status.js'
-import { receivedErrorCode } from '#model/monitoring/stored-text.js'
 import type { CallFailure } from '../batch/batch-messages.js'
 
 /**
@@ -72,7 +71,7 @@ export function toFailure(thrown: unknown): CallFailure {
 export function fromFailure({ kind, message, notApplied, errorCode }: CallFailure): StatusError {
   if (notApplied) return new NotAppliedError(message)
   return new StatusError(kind in grpcStatusCodes ? (kind as ErrorKind) : 'internal', message, {
-    errorCode: receivedErrorCode(errorCode, message),
+    errorCode: parseErrorCode(errorCode),
   })
 }
 
@@ -94,7 +93,7 @@ export function fromStatus(thrown: unknown, address: string): StatusError {
     if (thrown.metadata.get(notDoneKey).length > 0) return new NotAppliedError(details)
     if (thrown.metadata.get(finalKey).length > 0) return new FinalAnswerError(details)
     if (thrown.metadata.get(notAManagerKey).length > 0) return NotAManagerError.fromMessage(details)
-    const errorCode = receivedErrorCode(thrown.metadata.get(codeKey)[0], details)
+    const errorCode = parseErrorCode(thrown.metadata.get(codeKey)[0])
     return new StatusError(said as ErrorKind, details, { errorCode })
   }
   // It does not come from a handler, but from the connection or the library.

@@ -323,15 +323,6 @@ describe('a followed repository with bad input', function () {
       }
     })
 
-    it("lists a commit's submodules on its own server, also those within a private one", async () => {
-      await pin('outer', await forge.push('inner', { version: '1' }), '../inner')
-      await pin('inheriting', await forge.git('outer', ['rev-parse', 'HEAD']), '../outer')
-      const { fetcher } = await prepareFetch('inheriting')
-      await pin('inheriting', '1'.repeat(40), '../payroll')
-      const names = (await fetcher.listSubmodules()).map((url) => new URL(url).pathname)
-      assert.deepEqual(names, ['/parts.git', '/outer', '/inner'])
-    })
-
     it('fetches a repository with SHA-256 ids, and counts its files once', async () => {
       await forge.git('.', ['init', '-q', '-b', 'main', '--object-format=sha256', 'modern'])
       const commit = await forge.push('modern', { 'a/b/c': randomBytes(60_000).toString('base64') })

@@ -1,5 +1,9 @@
-/** The files that read skep's sentences as 0.4.0 has stored or sent them. */
-export const oldTextParsers = ['src/model/monitoring/stored-failure.ts', 'src/model/monitoring/stored-text.ts']
+/** The files that read skep's own sentences: to convert old rows, to remove private output, and to take a host's name off its problem. */
+export const oldTextParsers = [
+  'src/model/upgrade/failures.ts',
+  'src/model/monitoring/public-text.ts',
+  'src/model/monitoring/host-problem.ts',
+]
 
 /** For each file, the number of its matches. A new match has to be counted here, under the right heading. */
 type Places = Record<string, number>

@@ -21,8 +21,6 @@ export class FakeGitHost implements GitHost {
   before: (step: Step, subject: string) => Promise<void> | void = () => undefined
   /** The deploy keys that no server accepts. */
   readonly refusedKeys = new Set<string>()
-  /** The URLs by commit. */
-  readonly submodules = new Map<string, string[]>()
   private readonly heads = new Map<string, { commit: string; rendering: Rendering }>()
 
   constructor(private readonly control: () => Pick<Control, 'plan' | 'apply'>) {}
@@ -40,11 +38,6 @@ export class FakeGitHost implements GitHost {
     if (this.refusedKeys.has(publicKey)) throw unavailable('the server refuses the deploy key')
     const commit = this.heads.get(url)?.commit
     return new Map(commit === undefined ? [] : branches.map((branch) => [branch, commit]))
-  }
-
-  async listSubmodules({ stack, polledCommit }: CheckoutRequest, signal: AbortSignal): Promise<string[]> {
-    await this.pass('fetch', stack, signal)
-    return this.submodules.get(polledCommit) ?? []
   }
 
   async checkOut({ stack, settings }: CheckoutRequest, signal: AbortSignal): Promise<Checkout> {

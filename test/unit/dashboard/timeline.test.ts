@@ -23,6 +23,7 @@ describe("the dashboard's timeline", () => {
           revision: '2',
           outcome: 'rolled_back',
           message: 'web: its update was rolled back: task: non-zero exit (3)',
+          reason: 'web exited with code 3.',
         }),
         lineOf('daemon', 'problem', { ...problem, state: 'started' }),
         lineOf('daemon', 'problem', { ...problem, state: 'ended' }),

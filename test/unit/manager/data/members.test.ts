@@ -16,7 +16,7 @@ import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { terminalOf } from '#test/support/data/manager-terminal.js'
 import type { Control } from '#model/control.js'
-import { parseTaskError } from '#model/monitoring/stored-failure.js'
+import { failureOfTask } from '#model/monitoring/failure-of.js'
 import { controlFixture } from '../control/fixture.js'
 
 const mountsOf = (...sources: string[]) =>
@@ -136,11 +136,11 @@ describe('one member with volumes of its own', () => {
   it('starts empty on another node when its own is dead, and the others stay tied to their data', async () => {
     const [first, second, third] = [member(1), member(2), member(3)]
     await lose(second.nodeId)
-    const waitOf = (): string =>
-      manager.tasks(idOf('db')).find(({ status }) => status.state === TaskState.pending)?.status.err ?? ''
+    const findWaiting = () => manager.tasks(idOf('db')).find(({ status }) => status.state === TaskState.pending)
+    const waitOf = (): string => findWaiting()?.status.err ?? ''
     assert.match(waitOf(), /"skep volume restore data-2 --empty --node NODE" lets the task start on another node/)
     assert.doesNotMatch(waitOf(), /fresh/)
-    assert.equal(describeRemedy(parseTaskError(waitOf())), `Bring ${second.nodeId} back.`)
+    assert.equal(describeRemedy(failureOfTask(findWaiting()!)), `Bring ${second.nodeId} back.`)
     await assert.rejects(giveUp('data-2'), /is down: choose another node for the empty volume with --node/)
     await assert.rejects(giveUp('data-9'), /no service with data in a volume named data-9/)
 

@@ -145,13 +145,14 @@ describe("the protection of a service's volume", () => {
       const settings = { schedule: '@yearly', repository, keep: 0, credentialsFrom: 's' }
       const endRun = (volume: string, error: string): Promise<void> =>
         manager.store.update((tx) => {
-          const schedule = { ...applySettings(undefined, { settings, secretId: '' }, manager.clock.nowMs()), error }
+          const unusable = error !== '' && { unusable: { repository, faults: ['repository-gone'] } }
+          const state = applySettings(undefined, { settings, secretId: '' }, manager.clock.nowMs())
+          const schedule = { ...state, error, ...unusable }
           for (const record of tx.list('volumeBackup'))
             if (record.volume === volume) tx.update('volumeBackup', { ...record, schedule })
         })
       await backUp(repository)
       await endRun('data', '')
-      // A node of 0.4.0 reports only the text.
       for (const error of ['', `the repository ${repository} is gone`]) {
         await backUpOther()
         assert.match(await judge('share'), /^kept/)

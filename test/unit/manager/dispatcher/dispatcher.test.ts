@@ -147,15 +147,9 @@ describe('Dispatcher', () => {
       )
       await answer((await nextQuestion()).id, { errorKind: 'notFound', error: 'service x not found' })
       await refused
-      // The second is the answer of a node of 0.4.0.
-      for (const sent of [
-        { error: 'too slow', errorCode: 'pause-limit' },
-        { error: 'it was given up after a pause of 1s' },
-      ]) {
-        const coded = assert.rejects(ask(), { errorCode: 'pause-limit' })
-        await answer((await nextQuestion()).id, { errorKind: 'conflict', ...sent })
-        await coded
-      }
+      const coded = assert.rejects(ask(), { errorCode: 'pause-limit' })
+      await answer((await nextQuestion()).id, { errorKind: 'conflict', error: 'too slow', errorCode: 'pause-limit' })
+      await coded
       // A node with a new session does not know earlier questions.
       await agent.register(agent.sessionId)
       const lost = assert.rejects(ask(), { errorCode: 'no-session', message: /node n1 ended before it answered/ })
@@ -297,7 +291,7 @@ describe('Dispatcher', () => {
       assert.deepEqual(summaries((await agent.assigned?.takeAll()) ?? []), [])
     })
 
-    it('keep the failure that a node reports, but not one with causes', async () => {
+    it('keep the failure that a node reports, but only the text of one with causes', async () => {
       const agent = fixture.agent('n1')
       for (const id of ['t1', 't2']) await fixture.assign(id, 'n1')
       await agent.register()
@@ -305,7 +299,7 @@ describe('Dispatcher', () => {
       await agent.report('t1', { state: TaskState.failed, err: 'no image', failure })
       await agent.report('t2', { state: TaskState.failed, err: 'no image', failure: { ...failure, cause: failure } })
       const stored = ['t1', 't2'].map((id) => fixture.store.view().get('task', id)?.status.failure)
-      assert.deepEqual(stored, [failure, undefined])
+      assert.deepEqual(stored, [failure, failure])
     })
 
     it('add secrets and configs with the first task that uses them, and remove them with the last', async () => {

@@ -6,7 +6,6 @@ import { alertLoop } from '#manager/monitoring/alerts/alert-loop.js'
 import { keyFaults } from '#manager/monitoring/problems/key-faults.js'
 import { defaultKeyLifetimeMs } from '#model/access/user.js'
 import { isFlapping } from '#model/hosts/outages.js'
-import { createRootCa } from '#pki/root-ca.js'
 import { systemClock } from '#sys/system-clock.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
 import { AgedSwarm } from '#test/support/cluster/aged-swarm.js'
@@ -73,7 +72,7 @@ describe('a clock that was wrong by years', function () {
     assert.deepEqual(heard.sort(), ['firing disk-filling/n2', 'resolved disk-filling/n1'])
   })
 
-  it('is named as the cause of an unreachable manager, as an expired root is for an old node', async () => {
+  it('is named as the cause of an unreachable manager', async () => {
     await using swarm = await WatchedSwarm.start(2)
     const { manager } = swarm
     const managerStatus = { raftId: 1, address: 'h:2377', leader: false, reachability: 'unreachable' } as const
@@ -83,20 +82,6 @@ describe('a clock that was wrong by years', function () {
     const { message, remedy } = swarm.row('manager-unreachable/n2')
     assert.match(`${message} ${remedy}`, /Its clock is 5 years behind the leader's.* Synchronize the clocks/)
     assert.match(swarm.row('clocks-differ').message, /n1 is 5 years ahead of n2/)
-
-    const root = await createRootCa(manager.clock.nowMs(), 'corp')
-    await manager.store.update((tx) => {
-      for (const cluster of tx.list('cluster'))
-        tx.update('cluster', { ...cluster, rootCa: { ...cluster.rootCa, ...root } })
-    })
-    await manager.setClock(5 * fiveYearsMs)
-    await manager.setNode('n1', ({ description, ...node }) => ({
-      ...node,
-      ...(description && { description: { ...description, engineVersion: '0.4.0' } }),
-    }))
-    await swarm.setState('n1', 'down')
-    await swarm.pass(10)
-    assert.match(swarm.row('node-down/n1').message, /Its release refuses the swarm's root CA, which expired on 204/)
   })
 
   it('is named by a manager that has no leader because of it', async () => {

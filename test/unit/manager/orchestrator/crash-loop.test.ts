@@ -1,5 +1,4 @@
 import { strict as assert } from 'node:assert'
-import { hostShutDown } from '#model/hosts/host-shutdown.js'
 import { errorFields } from '#model/monitoring/failure-message.js'
 import { TaskState } from '#model/task-state.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
@@ -35,11 +34,12 @@ describe('restart attempts', () => {
     const restart = { condition: 'on-failure', delayNs: 0, maxAttempts: 1, windowNs: 0 } as const
     await manager.create('web', { task: taskSpec({ restart }) })
     const running: number[] = []
-    for (const err of [hostShutDown, hostShutDown, 'crashed', hostShutDown, 'crashed']) {
+    const [shutDown, crash] = [errorFields({ kind: 'host-shut-down' }), errorFields({ kind: 'exited', exitCode: 1 })]
+    for (const error of [shutDown, shutDown, crash, shutDown, crash]) {
       await changeLeader(manager)
       await manager.store.update((tx) => {
         for (const task of manager.running('web'))
-          tx.update('task', { ...task, status: { ...task.status, state: TaskState.failed, err } })
+          tx.update('task', { ...task, status: { ...task.status, state: TaskState.failed, ...error } })
       })
       await manager.pass(1_000, 500)
       running.push(manager.running('web').length)

@@ -2,11 +2,12 @@ import { strict as assert } from 'node:assert'
 import { defaultUpdateConfig } from '#model/defaults.js'
 import type { NodeState } from '#model/node.js'
 import type { RestartPolicy, ServiceSpec } from '#model/service.js'
-import { stopOnDisconnectLabel, stoppedOnDisconnect } from '#model/services/stop-on-disconnect.js'
+import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, taskSpec } from '#test/support/cluster/objects.js'
+import { errorFields } from '#model/monitoring/failure-message.js'
 
 describe('tasks of a node that is cut off', () => {
   let manager: TestManager
@@ -79,7 +80,7 @@ describe('tasks of a node that is cut off', () => {
     it('use up no attempt when they were stopped while the managers had no quorum', async () => {
       await begin()
       for (let i = 0; i < 3; i++)
-        await report(manager.running('db')[0] as Task, { state: TaskState.failed, err: stoppedOnDisconnect })
+        await report(manager.running('db')[0] as Task, { state: TaskState.failed, ...errorFields({ kind: 'cut-off' }) })
       assert.equal(manager.running('db').length, 1)
     })
   })

@@ -8,21 +8,38 @@ import { pendingScheduling, waitsForStartOrder } from '#model/task.js'
 import { taskReaperLoop } from '#manager/orchestrator/task-reaper.js'
 import { createTestStore } from '#test/support/cluster/memory-cluster.js'
 import { cluster, node, service, task } from '#test/support/cluster/objects.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { errorFields } from '#model/monitoring/failure-message.js'
 
 describe('task reaper', () => {
   it('leaves no task pending that was given up, and keeps one that says why it had no node', async () => {
     const { store, clock, ids } = createTestStore()
-    const givenUp = (id: string, message: string, err: string) =>
+    const givenUp = (id: string, message: string, failure?: Failure) =>
       task(id, {
         serviceId: 'web' as ServiceId,
         desiredState: TaskState.shutdown,
-        status: { state: TaskState.pending, timestampMs: 0, message, err, ports: [], appliedBy: '' },
+        status: {
+          state: TaskState.pending,
+          timestampMs: 0,
+          message,
+          err: '',
+          ports: [],
+          appliedBy: '',
+          ...(failure && errorFields(failure)),
+        },
       })
     await store.update((tx) => {
       tx.create('service', service('web'))
-      tx.create('task', givenUp('early', pendingScheduling, ''))
-      tx.create('task', givenUp('held', waitsForStartOrder, 'waits until db is healthy'))
-      tx.create('task', givenUp('large', pendingScheduling, 'no suitable node'))
+      tx.create('task', givenUp('early', pendingScheduling))
+      tx.create(
+        'task',
+        givenUp('held', waitsForStartOrder, {
+          kind: 'dependencies',
+          detail: 'waits until db is healthy',
+          awaits: 'turn',
+        }),
+      )
+      tx.create('task', givenUp('large', pendingScheduling, { kind: 'unschedulable' }))
     })
     await using loop = taskReaperLoop({ store, clock, ids, rng: seededRng(1), log: nullLogger })
     loop.start()

@@ -26,6 +26,18 @@ const pending = {
 }
 
 describe('the scheduler', () => {
+  it('gives a waiting task the kind of its failure, if it has only the same text', async () => {
+    await using manager = await TestManager.lead(1)
+    await manager.create('web', { task: reserving(6e9) })
+    await manager.store.update((tx) => {
+      for (const one of manager.tasks('web'))
+        tx.update('task', { ...one, status: { ...one.status, failure: { kind: 'obstacle', detail: one.status.err } } })
+    })
+    await manager.setNode('n1', (node) => ({ ...node, spec: { ...node.spec, labels: { a: 'b' } } }))
+    await manager.pass(5_000, 1_000)
+    assert.equal(manager.tasks('web')[0]?.status.failure?.kind, 'unschedulable')
+  })
+
   it('reports why a task fits nowhere, and places it when a suitable node joins', async () => {
     await using manager = await TestManager.lead(1)
     await manager.create('web', { task: reserving(6e9) })

@@ -94,29 +94,6 @@ async function startFollowing({ logBytesMax }: { logBytesMax?: number } = {}) {
 }
 
 describe('the loop that follows git repositories', () => {
-  it('keeps a token that 0.4.0 has stored for the submodules of the deployed commit, and for no later ones', async () => {
-    await using shop = await startFollowing()
-    await shop.follow({ password: 'token' })
-    shop.git.submodules.set('c1', [`${url}/lib`]).set('c2', [`${url}/payroll`])
-    await shop.wait(1)
-    assert.deepEqual((await shop.source()).submodules, [])
-    shop.git.before = (step) => (step === 'fetch' ? Promise.reject(unavailable('the server is down')) : undefined)
-    await shop.store.update((tx) => {
-      for (const source of tx.list('stackSource')) {
-        const { hasNamedSubmodules: _, ...repository } = source.settings.repository
-        tx.update('stackSource', { ...source, settings: { ...source.settings, repository } })
-      }
-    })
-    shop.push('c2', 'web:2')
-    await shop.follow({ variables: { OTHER: 'value' } })
-    shop.git.before = () => undefined
-    await shop.wait(3)
-    await shop.changeLeader()
-    await shop.follow({ url, password: 'token' })
-    await shop.wait(1)
-    assert.deepEqual([(await shop.source()).submodules, shop.commits()], [[`${url}/lib`], ['c1', 'c2']])
-  })
-
   it('deploys a new commit within a minute, but none that changes nothing', async () => {
     await using shop = await startFollowing()
     shop.push('c2', 'web:2')

@@ -235,7 +235,7 @@ describe('the judge', () => {
     assert.equal(plain.proofOf(2), 'started, but its site cannot be reached; no data was checked')
   })
 
-  it('does not undo a revision that 0.5.0 has begun for a fault that may be older', async () => {
+  it('does not undo a revision before which nobody has looked, for a fault that may be older', async () => {
     await using shop = await startSite()
     await shop.begin({ services: [web('web:500')] })
     await shop.store.update((tx) => {

@@ -2,12 +2,10 @@ import { strict as assert } from 'node:assert'
 import { deploymentFaults } from '#manager/monitoring/problems/service-faults.js'
 import { invalid } from '#base/errors.js'
 import { withImage } from '#model/images/followed-image.js'
-import { withPinnedImage } from '#model/images/pinned-image.js'
 import { withReplicas } from '#model/services/autoscale.js'
 import type { ServiceSpec } from '#model/service.js'
 import { encodeRunningCommit } from '#model/stacks/running-commit.js'
 import { describeDifferences } from '#model/stacks/source-text.js'
-import { buildInputsLabel } from '#model/stacks/stack-source.js'
 import { specOf, volume } from '../specs/access/team.js'
 import { autoscaled, member } from './fixture.js'
 import { admin, following, startFollowing, update } from './following-fixture.js'
@@ -63,29 +61,6 @@ describe('what a followed stack runs', function () {
       await shop.sync(true)
       assert.deepEqual([await shop.whatRuns(), shop.running('web')], [['Subject of c1'], ['web:1']])
     })
-
-  it('differs if a worker has an earlier build than the service that builds its image, as 0.4.0 has left it', async () => {
-    await using shop = await startShop()
-    await shop.deployCommit('c1', [member('web', 'app:1'), member('worker', 'app:1'), member('other', 'other:1')])
-    const pin = (ids: Record<string, string>): Promise<void> =>
-      shop.store.update((tx) => {
-        const withBuild = (spec: ServiceSpec): ServiceSpec => ({
-          ...spec,
-          labels: { ...spec.labels, ...(spec.name === 'shop_web' && { [buildInputsLabel]: 'inputs' }) },
-          task: withPinnedImage(spec.task, {
-            builds: [{ platform: 'linux/amd64', id: ids[spec.name] ?? 'third' }],
-            taggedAtMs: 0,
-          }),
-        })
-        for (const one of tx.list('service')) tx.update('service', { ...one, spec: withBuild(one.spec) })
-        for (const one of tx.list('stackEntry'))
-          if (one.service) tx.update('stackEntry', { ...one, service: withBuild(one.service) })
-      })
-    await pin({ shop_web: 'new', shop_worker: 'old' })
-    assert.deepEqual(await shop.whatRuns(), ['Subject of c1', 'shop_worker has the build of an earlier commit.'])
-    await pin({ shop_web: 'new', shop_worker: 'new' })
-    assert.deepEqual(await shop.whatRuns(), ['Subject of c1'])
-  })
 
   it('does not differ after autoscaling, a restart or new digests, which do not hide a hotfix either', async () => {
     await using shop = await startShop(2)

@@ -55,6 +55,23 @@ describe('the steps of a task in the log', () => {
       assert.deepEqual(swarm.agreed(), { ...step(before), meta })
     })
 
+  it('get the failure that they have only as a text, when they are read', () => {
+    const old = { ...task('t1'), meta: { version: 1, createdAtMs: 1, updatedAtMs: 1 } }
+    const status = { ...old.status, state: TaskState.failed, err: 'the host was shut down' }
+    const before = new Map([[old.id, old]])
+    const step = wireChangeCodec.encode(
+      { actions: [{ table: 'task', action: 'update', object: { ...old, status } }] },
+      before,
+    )
+    assert.equal(storeChangeCodec.decode(step).actions[0]?.action, 'progress')
+    const object = {
+      ...old,
+      meta: { ...old.meta, version: 0 },
+      status: { ...status, failure: { kind: 'host-shut-down' } },
+    }
+    assert.deepEqual(wireChangeCodec.decode(step, before).actions, [{ table: 'task', action: 'update', object }])
+  })
+
   const others: Record<string, (old: Task) => Task> = {
     changes: (old) => ({ ...running(old), slot: 7 }),
     'is added': (old) => ({ ...running(old), logDriver: { name: 'none', options: {} } }),

@@ -9,95 +9,150 @@ import {
   describeRevisionFailure,
   describeUpdateFailure,
 } from '#model/monitoring/failure-text.js'
+import { plainFailure } from '#model/monitoring/plain-failure.js'
 import { publicText } from '#model/monitoring/public-text.js'
-import {
-  parseRevisionMessage,
-  parseTaskError,
-  parseUpdateMessage,
-  parseVerdict,
-  parseWakeFailure,
-} from '#model/monitoring/stored-failure.js'
 import { TaskState } from '#model/task-state.js'
 
-const ofTask = 'due to failure or early termination of task k3j2h1'
+const taskId = 'k3j2h1'
+const ofTask = `due to failure or early termination of task ${taskId}`
+const exit = 'task: non-zero exit (3)'
+const exited: Failure = { kind: 'exited', exitCode: 3 }
 
-/* The texts in this file are those that 0.4.0 stores. Each is made again, unchanged, from the failure that it stands for. */
+/** A failure, the text that is stored beside it, and its sentence for users. */
+type Case = [Failure, string, string]
+
 describe('a failure', () => {
   it('says how a task has ended, or why it waits', () => {
-    const sentences = {
-      'task: non-zero exit (3)': 'A task exited with code 3.',
-      'task: non-zero exit (137): out of memory': 'A task ran out of memory and exited with code 137.',
-      'unhealthy container: no schema': 'A task failed its health check.',
-      'post_start hook "login" exited with 1: no': 'A task failed. post_start hook failed.',
-      'the host was shut down': 'A task failed. The host was shut down.',
-      'pull access denied': 'A task failed. Pull access denied.',
-      'shop_data is in use': 'A task failed. shop_data is in use.',
-      'no suitable node': 'A task has no suitable node.',
-      'no suitable node (2 nodes drained)': 'A task has no suitable node (2 nodes drained).',
-      'no suitable node (h2 is drained). Wait for h2': 'A task has no suitable node (h2 is drained).',
-      'waits until db is healthy': 'A task waits until db is healthy.',
-      'waits until its pre_start has completed': 'A task waits until its pre_start has completed.',
-      'waits for the service old. To go on, run "a"': 'A task waits for the service old.',
-    }
-    for (const [error, sentence] of Object.entries(sentences)) {
-      const failure = parseTaskError(error)
-      assert.deepEqual([describeFailure(failure, 'A task'), failureMessage(failure)], [sentence, error])
-    }
-    assert.equal(describeRemedy(parseTaskError('waits for the service old. To go on, run "a"')), 'To go on, run "a".')
+    const waiting: Failure = { kind: 'waiting', detail: 'waits for the service old', remedy: 'To go on, run "a"' }
+    const hook = 'post_start hook "login" exited with 1: no'
+    const cases: Case[] = [
+      [exited, exit, 'exited with code 3.'],
+      [
+        { kind: 'out-of-memory', exitCode: 137 },
+        'task: non-zero exit (137): out of memory',
+        'ran out of memory and exited with code 137.',
+      ],
+      [{ kind: 'unhealthy', output: 'no schema' }, 'unhealthy container: no schema', 'failed its health check.'],
+      [plainFailure(hook), hook, 'failed. post_start hook failed.'],
+      [{ kind: 'host-shut-down' }, 'the host was shut down', 'failed. The host was shut down.'],
+      [plainFailure('pull access denied'), 'pull access denied', 'failed. Pull access denied.'],
+      [plainFailure('shop_data is in use'), 'shop_data is in use', 'failed. shop_data is in use.'],
+      [{ kind: 'unschedulable' }, 'no suitable node', 'has no suitable node.'],
+      [
+        { kind: 'unschedulable', detail: 'h2 is drained', remedy: 'Wait for h2' },
+        'no suitable node (h2 is drained). Wait for h2',
+        'has no suitable node (h2 is drained).',
+      ],
+      [
+        { kind: 'dependencies', detail: 'waits until db is healthy' },
+        'waits until db is healthy',
+        'waits until db is healthy.',
+      ],
+      [
+        { kind: 'pre-start-running' },
+        'waits until its pre_start has completed',
+        'waits until its pre_start has completed.',
+      ],
+      [waiting, 'waits for the service old. To go on, run "a"', 'waits for the service old.'],
+    ]
+    for (const [failure, error, sentence] of cases)
+      assert.deepEqual([failureMessage(failure), describeFailure(failure, 'A task')], [error, `A task ${sentence}`])
+    assert.equal(describeRemedy(waiting), 'To go on, run "a".')
   })
 
   it("says why an update has stopped, without the task's id", () => {
-    const sentences = {
-      [`update paused ${ofTask}: task: non-zero exit (1)`]: 'is paused. A new task exited with code 1.',
-      [`update paused ${ofTask}`]: 'is paused. A new task failed.',
-      [`update paused ${ofTask}: pre_start failed: task: non-zero exit (2)`]:
-        'is paused. A new task did not start because its pre_start exited with code 2.',
-      [`update paused ${ofTask}: task: non-zero exit (1); it cannot be rolled back: secret a is gone`]:
-        'is paused. A new task exited with code 1. It cannot be rolled back. Secret a is gone.',
-      [`update paused ${ofTask}: unhealthy container: no schema; it cannot be rolled back: secret a is gone`]:
+    const paused = (cause: Failure): Failure => ({ kind: 'update-paused', cause })
+    const rolledBack = (cause: Failure): Failure => ({ kind: 'rolled-back', cause })
+    const cases: Case[] = [
+      [paused({ ...exited, taskId }), `update paused ${ofTask}: ${exit}`, 'is paused. A new task exited with code 3.'],
+      [paused({ kind: 'stopped', taskId }), `update paused ${ofTask}`, 'is paused. A new task failed.'],
+      [
+        paused({ kind: 'pre-start-failed', cause: { ...exited, taskId } }),
+        `update paused ${ofTask}: pre_start failed: ${exit}`,
+        'is paused. A new task did not start because its pre_start exited with code 3.',
+      ],
+      [
+        { ...paused({ kind: 'unhealthy', output: 'no schema', taskId }), refusal: 'secret a is gone' },
+        `update paused ${ofTask}: unhealthy container: no schema; it cannot be rolled back: secret a is gone`,
         'is paused. A new task failed its health check. It cannot be rolled back. Secret a is gone.',
-      [`update rolled back ${ofTask}: no image. Warning: the route a.test is lost`]:
+      ],
+      [
+        { ...rolledBack({ kind: 'error', detail: 'no image', taskId }), warning: 'the route a.test is lost' },
+        `update rolled back ${ofTask}: no image. Warning: the route a.test is lost`,
         'was rolled back. A new task failed. No image. Warning: the route a.test is lost.',
-      'update rolled back because of its canary: too many requests failed':
+      ],
+      [
+        rolledBack({ kind: 'canary', detail: 'too many requests failed' }),
+        'update rolled back because of its canary: too many requests failed',
         'was rolled back. A new task failed as a canary. Too many requests failed.',
-      'update rolled back because that of db has failed':
+      ],
+      [
+        rolledBack({ kind: 'cluster-failed', name: 'db' }),
+        'update rolled back because that of db has failed',
         'was rolled back. The update of db, which is in the same cluster, has failed.',
-      'update paused because task k3j2h1 does not pass its traffic check: HTTP status 503':
+      ],
+      [
+        paused({ kind: 'no-traffic', detail: 'HTTP status 503', taskId }),
+        'update paused because task k3j2h1 does not pass its traffic check: HTTP status 503',
         'is paused. A new task fails its traffic check: HTTP status 503.',
-      'update paused because it cannot wake: 3 tasks have ended: task: non-zero exit (1)':
-        'is paused. A new task cannot wake. 3 tasks have ended. A task exited with code 1.',
-      'update paused because there is no node for task k3j2h1: no suitable node (2 nodes drained)':
+      ],
+      [
+        paused({ kind: 'wake-failed', detail: '3 tasks have ended', cause: exited }),
+        `update paused because it cannot wake: 3 tasks have ended: ${exit}`,
+        'is paused. A new task cannot wake. 3 tasks have ended. A task exited with code 3.',
+      ],
+      [
+        paused({ kind: 'unscheduled', cause: { kind: 'unschedulable', detail: '2 nodes drained', taskId } }),
+        'update paused because there is no node for task k3j2h1: no suitable node (2 nodes drained)',
         'is paused. A new task has no suitable node (2 nodes drained).',
-    }
-    for (const [message, sentence] of Object.entries(sentences)) {
-      const failure = parseUpdateMessage(message, true)!
+      ],
+    ]
+    for (const [failure, message, sentence] of cases) {
       assert.equal(describeUpdateFailure(failure, 'web'), `The update of web ${sentence}`)
       assert.equal(failureMessage(failure), message)
-      assert.equal(taskIdOf(failure), message.includes('k3j2h1') ? 'k3j2h1' : undefined)
+      assert.equal(taskIdOf(failure), message.includes(taskId) ? taskId : undefined)
       assert.deepEqual(decodeFailure(encodeFailure(failure)), failure)
     }
   })
 
   it('names the service that has failed a deployment', () => {
-    const exit = 'task: non-zero exit (3)'
-    const sentences = {
-      [exit]: 'worker exited with code 3.',
-      [`update paused: ${exit}`]: 'worker exited with code 3.',
-      [`its update was rolled back: ${exit}`]: 'worker exited with code 3.',
-      'its tasks exit':
-        'worker exited with code 0, but a service must keep running. For a program that runs once, set restart: "no".',
-      'a task fails its traffic check (HTTP status 503)': 'worker fails its traffic check: HTTP status 503.',
-      'it waits for shop_db, which does not exist': 'worker waits for shop_db, which does not exist.',
-      [`it waits for shop_db (update paused: ${exit})`]:
-        'worker waits for shop_db, whose update is paused. shop_db exited with code 3.',
-      [`it waits for shop_db, which does not start either (a task failed 3 times, and is still being restarted): ${exit}`]:
-        'worker waits for shop_db, which does not start either. shop_db exited with code 3.',
-    }
-    for (const [message, sentence] of Object.entries(sentences)) {
-      const failure = parseRevisionMessage(`worker: ${message}`)
-      assert.equal(describeRevisionFailure(failure), sentence)
-      // A manager of 0.4.0 drops the failure, and the next one reads the text that this release has made.
-      assert.equal(describeRevisionFailure(parseRevisionMessage(revisionMessage(failure))), sentence)
+    const paused: Failure = { kind: 'update-paused', cause: { ...exited, taskId } }
+    const cases: Case[] = [
+      [exited, exit, 'exited with code 3.'],
+      [paused, `update paused: ${exit}`, 'exited with code 3.'],
+      [{ ...paused, kind: 'rolled-back' }, `its update was rolled back: ${exit}`, 'exited with code 3.'],
+      [
+        { kind: 'exited', exitCode: 0 },
+        'its tasks exit',
+        'exited with code 0, but a service must keep running. For a program that runs once, set restart: "no".',
+      ],
+      [
+        { kind: 'no-traffic', detail: 'HTTP status 503' },
+        'a task fails its traffic check (HTTP status 503)',
+        'fails its traffic check: HTTP status 503.',
+      ],
+      [
+        { kind: 'dependency-missing', name: 'shop_db' },
+        'it waits for shop_db, which does not exist',
+        'waits for shop_db, which does not exist.',
+      ],
+      [
+        { kind: 'dependency-paused', name: 'shop_db', cause: paused },
+        `it waits for shop_db (update paused: ${exit})`,
+        'waits for shop_db, whose update is paused. shop_db exited with code 3.',
+      ],
+      [
+        { kind: 'dependency-failed', name: 'shop_db', cause: { kind: 'restarting', count: 3, cause: exited } },
+        `it waits for shop_db, which does not start either (${exit})`,
+        'waits for shop_db, which does not start either. shop_db exited with code 3.',
+      ],
+    ]
+    for (const [cause, message, sentence] of cases) {
+      const failure = { ...cause, service: 'worker' }
+      assert.deepEqual(
+        [revisionMessage(failure), describeRevisionFailure(failure)],
+        [`worker: ${message}`, `worker ${sentence}`],
+      )
     }
   })
 
@@ -112,7 +167,7 @@ describe('a failure', () => {
       alternatives,
     })
     const explain = (failure: Failure): unknown[] => {
-      assert.deepEqual(parseTaskError(failureMessage(failure)), failure)
+      assert.ok(failureMessage(failure).endsWith(giveUp))
       return [describeFailure(failure, 'A task'), describeRemedy(failure)]
     }
     const ways = `Or run "b". "skep volume copies data" lists. ${giveUp}`
@@ -131,11 +186,12 @@ describe('a failure', () => {
     ])
   })
 
-  it('is read from the text only if its data is missing, or of a later release', () => {
-    const status = { state: TaskState.failed, message: '', err: 'task: non-zero exit (3)' }
+  it('is its plain text if it has an unknown kind', () => {
+    const status = { state: TaskState.failed, err: 'it has melted' }
+    const melted = { kind: 'melted' } as unknown as Failure
     assert.equal(failureOfStatus({ ...status, failure: { kind: 'unhealthy' } })?.kind, 'unhealthy')
-    assert.equal(failureOfStatus(status)?.kind, 'exited')
-    assert.equal(failureOfStatus({ ...status, failure: { kind: 'melted' } as unknown as Failure })?.kind, 'exited')
+    for (const failure of [melted, { kind: 'pre-start-failed', cause: melted } as const])
+      assert.deepEqual(failureOfStatus({ ...status, failure }), { kind: 'error', detail: 'it has melted' })
     assert.equal(failureOfStatus({ ...status, err: '', failure: { kind: 'unhealthy' } }), undefined)
   })
 
@@ -156,21 +212,17 @@ describe('a failure', () => {
       `post_start hook "login" exited with 1: ${output}`,
     ])
     for (const error of [...errors, 'task: non-zero exit (127): exec: "redis -p hunter2": not found']) {
-      const paused = `update paused ${ofTask}: ${error}`
-      const failures = [
-        parseTaskError(error),
-        parseTaskError(`pre_start failed: ${error}`, false),
-        parseWakeFailure(`cannot wake: its task has ended: ${error}`),
-        parseUpdateMessage(paused)!,
-        parseUpdateMessage(`${paused}; it cannot be rolled back: secret a is gone`, true)!,
-        parseUpdateMessage(`update paused ${ofTask}: pre_start failed: ${error}`, true)!,
-        parseUpdateMessage(`update rolled back ${ofTask}: ${error}`, true)!,
-        parseVerdict(`it waits for db (${paused})`),
-        parseRevisionMessage(`web: ${error}`),
-        parseRevisionMessage(`web: update paused: ${error}`),
-        parseRevisionMessage(
-          `web: it waits for db, which does not start either (its tasks ended and are not restarted): ${error}`,
-        ),
+      const cause = { ...plainFailure(error), taskId }
+      const paused: Failure = { kind: 'update-paused', cause }
+      const failures: Failure[] = [
+        cause,
+        plainFailure(`pre_start failed: ${error}`, 'obstacle'),
+        plainFailure(`web: it waits for db (update paused ${ofTask}: ${error})`),
+        { kind: 'pre-start-failed', cause },
+        { kind: 'wake-failed', detail: 'its task has ended', cause },
+        paused,
+        { kind: 'rolled-back', cause },
+        { kind: 'dependency-paused', name: 'db', service: 'web', cause: paused },
       ]
       for (const whole of failures) {
         const failure = withoutOutput(whole)
@@ -184,12 +236,8 @@ describe('a failure', () => {
 
   it("keeps the end of a long output in a service's record", () => {
     const whole = `post_start hook "migrate" exited with 1: ${'✅🎉 step\n'.repeat(100)}no database`
-    const { output = '' } = shortened(parseTaskError(whole))
+    const { output = '' } = shortened(plainFailure(whole))
     assert.match(output, /^post_start hook "migrate" exited with 1: .*….*no database$/s)
     assert.equal([...output].length, 500)
-  })
-
-  it('is taken out of a problem that 0.4.0 has made', () => {
-    assert.equal(publicText('A task failed its health check (a\nb) hunter2).'), 'A task failed its health check.')
   })
 })

@@ -270,7 +270,7 @@ describe('the automatic promotion of a standby copy', () => {
     assertTakenOver()
   })
 
-  const readOnly = { diskProblem: 'disk failed: read-only' }
+  const readOnly = { diskProblem: 'disk failed: read-only', diskFault: { kind: 'disk-failed', detail: 'read-only' } }
   const outcomes = (): string[] => swarm.moves.map(({ cause, phase }) => `${cause} ${phase}`)
   const describeFirstNode = (more: object): Promise<void> =>
     swarm.manager.setNode('n1', (node) => ({
@@ -447,7 +447,10 @@ describe('the automatic promotion of a standby copy', () => {
 
   it('is left to the user without the label, who may promote from a failed disk but not from one that hangs', async () => {
     await standby.deploy(stopping('manual'))
-    await describeFirstNode({ diskProblem: 'disk hangs: it does not answer' })
+    await describeFirstNode({
+      diskProblem: 'disk hangs: it does not answer',
+      diskFault: { kind: 'disk-hangs', detail: 'it does not answer' },
+    })
     await assert.rejects(promote(), /the disk of n1 hangs. Turn that host off/)
     await describeFirstNode(readOnly)
     await standby.pass(70_000)

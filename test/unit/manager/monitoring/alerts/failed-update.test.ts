@@ -5,21 +5,28 @@ import { defaultUpdateConfig } from '#model/defaults.js'
 import { errorFields } from '#model/monitoring/failure-message.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { upgradeRow } from '#model/upgrade/upgrade-row.js'
 import { taskSpec } from '#test/support/cluster/objects.js'
 import { WatchedSwarm } from '../problems/fixture.js'
 
 const output = 'refused (hunter2); it cannot be rolled back: hunter2'
 
 describe('the alert about an update whose health check fails, and whose rollback is refused', () => {
-  const writers: Record<string, (service: Service) => Service> = {
-    'this release': (service) => service,
-    '0.4.0': (service) => {
-      const { failure: _, ...updateStatus } = must(service.updateStatus, 'the update has a status')
-      return { ...service, updateStatus }
-    },
+  const writers: Record<string, [(service: Service) => Service, RegExp]> = {
+    'this release': [
+      (service) => service,
+      /^The update of web is paused\. A new task failed its health check\. It cannot be rolled back\. Its previous spec needs network gone, which was removed\.$/,
+    ],
+    '0.4.0': [
+      (service) => {
+        const { failure: _, ...updateStatus } = must(service.updateStatus, 'the update has a status')
+        return upgradeRow('service', { ...service, updateStatus })
+      },
+      /^The update of web failed\. Update paused due to .* of task \w+: unhealthy container\.$/,
+    ],
   }
-  for (const [release, asWritten] of Object.entries(writers))
-    it(`has both facts and no output, if ${release} has stored them`, async function () {
+  for (const [release, [asWritten, expected]] of Object.entries(writers))
+    it(`has the cause and no output, if ${release} has stored them`, async function () {
       this.timeout(60_000)
       await using swarm = await WatchedSwarm.start(1)
       const { manager } = swarm
@@ -55,9 +62,8 @@ describe('the alert about an update whose health check fails, and whose rollback
       await manager.store.update((tx) => tx.update('service', asWritten(must(tx.get('service', 'web'), 'it is there'))))
       await swarm.pass(120)
 
-      const message =
-        'The update of web is paused. A new task failed its health check. It cannot be rolled back. Its previous spec needs network gone, which was removed.'
-      assert.equal(swarm.row('update-failed/web').message, message)
+      const { message } = swarm.row('update-failed/web')
+      assert.match(message, expected)
       assert.ok(JSON.stringify(heard).includes(message))
       assert.doesNotMatch(JSON.stringify([heard, swarm.rows()]), /hunter2/)
       assert.match(

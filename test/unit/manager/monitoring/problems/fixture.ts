@@ -9,6 +9,8 @@ import { questions } from '#model/questions/questions.js'
 import { TaskState } from '#model/task-state.js'
 import { noAnswers } from '#test/support/cluster/asked-nodes.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { errorFields } from '#model/monitoring/failure-message.js'
 
 /** A leader with its problem loop, and nodes that report what a test gives them. */
 export class WatchedSwarm implements AsyncDisposable {
@@ -75,7 +77,7 @@ export class WatchedSwarm implements AsyncDisposable {
   }
 
   /** Fails the service's first task that should run. */
-  async crash(name: string, err = 'task: non-zero exit (1)'): Promise<void> {
+  async crash(name: string, failure: Failure = { kind: 'exited', exitCode: 1 }): Promise<void> {
     const { store, clock } = this.manager
     await store.update((tx) => {
       const task = must(
@@ -83,7 +85,10 @@ export class WatchedSwarm implements AsyncDisposable {
         'a task should run',
       )
       const times = { timestampMs: clock.nowMs(), appliedAtMs: clock.nowMs() }
-      tx.update('task', { ...task, status: { ...task.status, ...times, state: TaskState.failed, err } })
+      tx.update('task', {
+        ...task,
+        status: { ...task.status, ...times, state: TaskState.failed, ...errorFields(failure) },
+      })
     })
     await this.manager.quiet()
   }

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { NodeUpdates } from '#manager/dispatcher/node-updates.js'
-import type { Finding } from '#model/monitoring/doctor-report.js'
+import { sessionKey, type Finding } from '#model/monitoring/doctor-report.js'
 import type { NodeDescription } from '#model/node.js'
 import { taskSpec } from '#test/support/cluster/objects.js'
 import { WatchedSwarm } from './fixture.js'
@@ -76,7 +76,11 @@ describe('the problems of a node that is half broken or busy', () => {
 
   it('has one cause for a failed disk, also when its host is turned off, and hides no lost data behind it', async () => {
     swarm.findings.set('n2', [finding('audit-failed', 'EROFS'), finding('volume-vanished', 'gone')])
-    await connect({ diskProblem: 'disk failed: the file system of /data is read-only or broken (EROFS)' })
+    const diskFault = {
+      kind: 'disk-failed',
+      detail: 'the file system of /data is read-only or broken (EROFS)',
+    } as const
+    await connect({ diskProblem: `disk failed: ${diskFault.detail}`, diskFault })
     assert.deepEqual(open(), ['audit-failed/n2 < disk-failed/n2', 'disk-failed/n2', 'volume-vanished/n2'])
     assert.match(swarm.row('disk-failed/n2').remedy, /--availability drain n2/)
     await lose()
@@ -122,7 +126,7 @@ describe('the problems of a node that is half broken or busy', () => {
 
   it('has one cause for a quorum that all managers keep losing, and for a load on all hosts', async () => {
     const own = [finding('quorum-flapping', 'again'), finding('host-busy', 'full', 'cpu')]
-    const outdated = finding('membership-broken', 'This node cannot reach the leader. Too slow.')
+    const outdated = finding('membership-broken', 'This node cannot reach the leader. Too slow.', sessionKey)
     swarm.findings.set('n1', own).set('n2', [...own, outdated])
     await swarm.pass(15)
     assert.deepEqual(open(), [

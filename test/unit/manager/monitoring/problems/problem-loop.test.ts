@@ -211,7 +211,7 @@ describe('the set of problems', function () {
     await manager.create('web', replicas(1))
     await swarm.pass(55)
     const { sinceMs } = swarm.row('service-down/web')
-    await swarm.crash('web', 'unhealthy container: password hunter2 refused')
+    await swarm.crash('web', { kind: 'unhealthy', output: 'password hunter2 refused' })
     await swarm.pass(20)
     const row = swarm.row('service-down/web')
     assert.deepEqual([row.level, row.sinceMs, row.endedMs], ['problem', sinceMs, undefined])
@@ -292,6 +292,7 @@ describe('the set of problems', function () {
       cause: 'deploy',
       outcome: 'rolled_back',
       message: 'web: its update was rolled back: task: non-zero exit (3)',
+      failure: { kind: 'rolled-back', service: 'web', cause: { kind: 'exited', exitCode: 3 } },
     } as const
     await manager.store.update((tx) => tx.create('stack', { id: 'shop', revisions: [revision], openUntilMs: 0 }))
     await swarm.pass(120)

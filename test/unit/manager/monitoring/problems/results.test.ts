@@ -8,6 +8,7 @@ import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { service, serviceSpec } from '#test/support/cluster/objects.js'
 import { WatchedSwarm } from './fixture.js'
+import type { Failure } from '#model/monitoring/failure.js'
 
 describe('the problems of work that is not done', function () {
   this.timeout(60_000)
@@ -193,12 +194,19 @@ describe('the problems of work that is not done', function () {
       labels: { 'skep.http': 'wiki.test=80', 'skep.autoscale': 'min=0,max=1,idle=10m' },
       mode: { kind: 'replicated', replicas: 0 },
     }
-    const decide = async (kind: string, reason: string): Promise<void> => {
-      await manager.store.update((tx) => recordDecision(tx, 'wiki', { timeMs: manager.clock.nowMs(), kind, reason }))
+    const decide = async (kind: string, reason: string, more: { failure?: Failure } = {}): Promise<void> => {
+      await manager.store.update((tx) =>
+        recordDecision(tx, 'wiki', { timeMs: manager.clock.nowMs(), kind, reason, ...more }),
+      )
       await swarm.pass(60)
     }
     await manager.create('wiki', spec)
-    await decide('wake-failed', 'cannot wake: 3 tasks have ended: task: non-zero exit (1)')
+    const failure = {
+      kind: 'wake-failed',
+      detail: '3 tasks have ended',
+      cause: { kind: 'exited', exitCode: 1 },
+    } as const
+    await decide('wake-failed', 'cannot wake: 3 tasks have ended: task: non-zero exit (1)', { failure })
     assert.match(swarm.row('service-down/wiki').message, /^wiki cannot wake\. 3 tasks have ended\. /)
     await decide('sleep', 'went to sleep')
     assert.deepEqual(swarm.open(), [])

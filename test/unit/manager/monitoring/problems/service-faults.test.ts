@@ -5,6 +5,8 @@ import type { Service, ServiceMode } from '#model/service.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
 import { TaskState, type TaskStateName } from '#model/task-state.js'
 import { node, service, serviceSpec, task, taskSpec } from '#test/support/cluster/objects.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { messageFields } from '#model/monitoring/failure-message.js'
 
 const nowMs = 10_000_000
 const nodes = new Map([
@@ -13,17 +15,33 @@ const nodes = new Map([
   ['gone', node('gone', { status: { state: 'down', message: '', address: '' } }) as Node],
 ])
 
+/** The failure that a node or the scheduler stores beside this error. */
+function failureOf(err: string): Failure | undefined {
+  const [, code] = /^task: non-zero exit \((\d)\)$/.exec(err) ?? []
+  if (code !== undefined) return { kind: 'exited', exitCode: Number(code) }
+  if (err.startsWith('waits until')) return { kind: 'dependencies', detail: err, awaits: 'turn' }
+  return err === 'no suitable node' ? { kind: 'unschedulable' } : undefined
+}
+
 /** Parses `slot1 h1 failed>shutdown 30s: the error`: slot, node, state, desired state, age and error. */
 function parse(line: string, over: Partial<Task> = {}): Task {
   const [, slot, nodeId, state, desired, age, err = ''] = /^slot(\d) (\S+) (\w+)>(\w+) (\d+)s(?:: (.*))?$/.exec(line)!
   const atMs = nowMs - Number(age) * 1000
   const made = task(line, { slot: Number(slot), desiredState: TaskState[desired as TaskStateName] })
+  const failure = failureOf(err)
   const message = err.startsWith('waits until') ? waitsForStartOrder : ''
   return {
     ...made,
     nodeId: nodeId === '-' ? '' : nodeId,
     meta: { version: 1, createdAtMs: atMs, updatedAtMs: atMs },
-    status: { ...made.status, state: TaskState[state as TaskStateName], timestampMs: atMs, err, message },
+    status: {
+      ...made.status,
+      state: TaskState[state as TaskStateName],
+      timestampMs: atMs,
+      err,
+      message,
+      ...(failure && { failure }),
+    },
     ...over,
   } as Task
 }
@@ -125,6 +143,7 @@ describe('findings about a service', () => {
         updateStatus: {
           state: 'paused',
           message: 'update paused due to failure or early termination of task x1: no image',
+          failure: { kind: 'update-paused', cause: { kind: 'error', detail: 'no image', taskId: 'x1' } },
         },
       }),
       ['problem: The update of db is paused. A new task failed. No image.'],
@@ -137,7 +156,12 @@ describe('findings about a service', () => {
       spec: serviceSpec('db', { before: { dependsOn, preStart: [] } }),
       previousSpec: serviceSpec('db'),
       specVersion: 9,
-      startOrder: { readyVersion: 1, waitsFor: 'waits until api is healthy', followed: {} },
+      startOrder: {
+        readyVersion: 1,
+        waitsFor: 'waits until api is healthy',
+        failure: { kind: 'dependencies', detail: 'waits until api is healthy' },
+        followed: {},
+      },
       meta: { version: 10, createdAtMs: 0, updatedAtMs: nowMs - ageMs },
     })
     const scheduled = { runs: { schedule: '@daily', recent: [] } } as unknown as Partial<Service>
@@ -151,7 +175,10 @@ describe('findings about a service', () => {
     })
 
     it('name the paused update of a job with a schedule', () => {
-      const updateStatus = { state: 'paused', message: 'its pre_start has failed' } as const
+      const updateStatus = {
+        state: 'paused',
+        ...messageFields({ kind: 'error', detail: 'its pre_start has failed' }),
+      } as const
       assert.deepEqual(findings(0, [], { ...held(0), ...scheduled, updateStatus }), [
         'problem: The update of db failed. Its pre_start has failed.',
       ])
@@ -167,7 +194,13 @@ describe('findings about a service', () => {
 
   it('keep the failure of a scheduled job while its next run is under way', () => {
     const withRuns = (...states: string[]): string[] => {
-      const recent = states.map((state, number) => ({ number, state, error: 'task 1: task: non-zero exit (3)' }))
+      const failure = { kind: 'run-failed', name: 'task 1', cause: { kind: 'exited', exitCode: 3 } }
+      const recent = states.map((state, number) => ({
+        number,
+        state,
+        error: 'task 1: task: non-zero exit (3)',
+        failure,
+      }))
       return findings(0, [], { runs: { recent } } as Partial<Service>)
     }
     assert.deepEqual(withRuns('failed', 'running'), ['problem: Run 0 of db failed. Task 1 exited with code 3.'])

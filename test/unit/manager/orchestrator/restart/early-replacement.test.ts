@@ -17,14 +17,16 @@ const withContainer = (over: Partial<Container>): Partial<ServiceSpec> =>
 const withMount = (type: MountSpec['type'], source: string, readOnly = false): Partial<ServiceSpec> =>
   withContainer({ mounts: [{ type, source, target: '/data', readOnly } as MountSpec] })
 
-/** A leader of 0.4.0 stores only this message. */
 const hostUnreachable = 'its host is unreachable'
 
 describe('the tasks of an unreachable host', () => {
   let manager: TestManager
 
   const setStatus = (state: NodeState, message: string): Promise<void> =>
-    manager.setNode('n1', (node) => ({ ...node, status: { ...node.status, state, message } }))
+    manager.setNode('n1', ({ status: { cause: _, ...status }, ...node }) => ({
+      ...node,
+      status: { ...status, state, message, ...(message === hostUnreachable && { cause: 'unreachable' }) },
+    }))
   /** Starts the service on `n1`, and then silences that node. */
   const loseHost = async (spec: Partial<ServiceSpec>, message = hostUnreachable): Promise<void> => {
     await manager.create('web', spec)
