@@ -1,5 +1,4 @@
 import { invalid, kindOf, StatusError } from '#base/errors.js'
-import { removalMomentId, restoreCommand } from '#model/backups/stack-moment.js'
 import { autoscaleOf } from '#model/services/autoscale.js'
 import { emptyChangeRequest, type ChangeRequest } from '#model/stacks/change-plan.js'
 import { deepEqual } from '#model/schema/equality.js'
@@ -17,7 +16,7 @@ import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { listShippedMounts, shippedIdOf, shownSourceOf } from '#model/images/shipped-image.js'
 import { listSome } from '#base/list-some.js'
-import { removalIdOf } from '../stack-copies/rules/removed-stacks.js'
+import { findWayBack, isRemoval } from '../stack-copies/rules/way-back-advice.js'
 import type { ControlDeps } from '../control/deps.js'
 import { olderValueRemedy } from '../specs/older-secrets.js'
 import { scheduleOf } from '../specs/schedule.js'
@@ -56,9 +55,9 @@ function findTarget(tx: ReadTx, stack: string, number: number): StoredRevision {
 
 /** A pipeline may deploy a stack again before anybody has noticed its removal. */
 function describeFormerStack(tx: ReadTx, stack: string): string {
-  const former = tx.get('stackSnapshot', removalIdOf(stack))?.description
+  const former = findWayBack(tx, stack, isRemoval)
   if (!former?.data.length) return ''
-  return `: it was removed at ${new Date(former.timeMs).toISOString()}, and then deployed as a new stack. If its volumes were removed too, "${restoreCommand(stack, removalMomentId)}" brings them back with its code`
+  return `: it was removed at ${new Date(former.timeMs).toISOString()}, and then deployed as a new stack. If its volumes were removed too, ${former.command} brings them back with its code`
 }
 
 /** Works out the changes that give a stack the state of one of its revisions, except for the `kept` services. */

@@ -1,7 +1,6 @@
 import { listSome } from '#base/list-some.js'
 import type { Actor } from '#model/access/actor.js'
 import { leftOutReasons } from '#model/backups/left-out.js'
-import { removalMomentId, restoreCommand } from '#model/backups/stack-moment.js'
 import { cleanPath } from '#model/data/task-data.js'
 import type { ChangeRequest, PlannedSnapshot } from '#model/stacks/change-plan.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -13,6 +12,7 @@ import type { ChangeDeps } from '../control/deps.js'
 import { followsMigration } from '../orchestrator/rules/migrations.js'
 import { membersOf } from '../stacks/rules/members.js'
 import { findRisk, listNewVersions, type Risk } from '../stacks/snapshot-risks.js'
+import { findWayBack, isRemoval } from '../stack-copies/rules/way-back-advice.js'
 import type { ReadTx } from '../store/store.js'
 
 const forgottenObstacle = 'its volumes are from a removed stack, to which you cannot roll back'
@@ -81,7 +81,7 @@ async function forecastStack(
     const text = `a snapshot cannot have ${names}, because ${leftOutReasons[gap.reason]}. ${optOutRemedy}`
     return lacking(data.included.length > 0 ? 'partial' : 'none', text)
   }
-  if (!hasData) return typeof former === 'object' ? { notes: [describeRemovedData(stack, data)] } : {}
+  if (!hasData) return typeof former === 'object' ? { notes: [describeRemovedData(view, stack, data)] } : {}
   const isSkipped = ({ service, mount }: IncludedData): boolean =>
     leftOut.some((one) => one.service === service.spec.name && one.target === cleanPath(mount.target))
   const saved = nameSavedData(data.included.filter((one) => !isSkipped(one)).map(({ source }) => source))
@@ -95,7 +95,9 @@ async function forecastStack(
   }
 }
 
-function describeRemovedData(stack: string, { included }: StackData): string {
+function describeRemovedData(tx: ReadTx, stack: string, { included }: StackData): string {
   const names = listSome(nameSavedData(included.map(({ source }) => source)))
-  return `stack ${stack} was removed with ${names}, and starts without that data. While it is kept, "${restoreCommand(stack, removalMomentId)}" brings it back, also after this deployment`
+  const way = findWayBack(tx, stack, isRemoval)
+  const advice = way ? `. While it is kept, ${way.command} brings it back, also after this deployment` : ''
+  return `stack ${stack} was removed with ${names}, and starts without that data${advice}`
 }

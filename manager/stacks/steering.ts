@@ -26,6 +26,7 @@ import { sealOf } from './rules/seal.js'
 import { explainStackLimit } from './rules/stack-limit.js'
 import { updateStackRow } from './rules/stack-row.js'
 import type { Origin } from '../specs/write-spec.js'
+import { adviseRepair } from '../stack-copies/rules/way-back-advice.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 /** Why the actor cannot deploy the stack at present, whatever the deployment holds. */
@@ -110,7 +111,7 @@ export function listSteeringNotes(tx: WriteTx, { stack, rolledBackServices = [] 
   const notes = [...stacks].flatMap((one) => describeNewHold(tx.base, tx, one))
   if (stack !== undefined) notes.push(...describeDroppedSnapshots(tx, stack))
   const restore = tx.get('stackRestore', stack ?? '')
-  const ofRestore = restore && describeHalfRestored(restore)
+  const ofRestore = restore && describeHalfRestored(restore, adviseRepair(tx, restore))
   if (ofRestore !== undefined) notes.push(ofRestore)
   const expiry = stack === undefined ? undefined : expiryOf(tx, stack)
   if (!expiry) return notes

@@ -1,13 +1,18 @@
 import { durationAtMost } from '#base/human-duration.js'
+import type { SavedGroup } from '#model/backups/stack-backup.js'
+import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import { failoverOf } from '#model/data/failover.js'
 import { commandToRestoreElsewhere } from '#model/data/volume-copy.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
-import { hasFailedDisk, NodeState, nodeName } from '#model/node.js'
+import { hasFailedDisk, isDownOrRemoved, NodeState, nodeName } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { findLostBackups } from './lost-backups.js'
 import { explainWaitForHost, hasLastCopy } from './orderly-stops.js'
+import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
+import { findWayBack, isBackup } from '../../stack-copies/rules/way-back-advice.js'
+import { isProtected } from '../../stacks/rules/protection.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** Continues the remedy for a volume that its node has lost, or that is lost with its node. Empty if the store knows no copy. */
@@ -45,9 +50,26 @@ function suggestRestore(tx: ReadTx, nodeId: string, volume: string): Suggestion 
   if (!last || findLostBackups(tx)(last)) return undefined
   const node = tx.get('node', nodeId)
   const isUsable = node?.status.state === NodeState.ready && !hasFailedDisk(node)
+  const ofStack = isDownOrRemoved(node) && suggestStackRestore(tx, nodeId, volume, last.timeMs)
+  if (ofStack) return ofStack
   const command = isUsable ? `"skep volume restore ${volume}"` : commandToRestoreElsewhere(volume)
   const text = `${command} to use the backup of ${new Date(last.timeMs).toISOString()}, which loses the later writes`
   return { text, momentMs: last.timeMs }
+}
+
+/**
+ * For a stack whose saved data was all on the lost node. Any other would lose the later writes to its healthy data too, so
+ * the restore of the single volume is the better advice there. A restored swarm may not know the newest backup.
+ */
+function suggestStackRestore(tx: ReadTx, nodeId: string, volume: string, sinceMs: number): Suggestion | undefined {
+  const hasVolume = (group: SavedGroup): boolean =>
+    group.timeMs >= sinceMs && group.sources.some(({ name }) => name === volume)
+  const stack = tx.list('stackBackup').find(({ id, last }) => id !== wholeSwarm && last?.data.some(hasVolume))?.id
+  if (stack === undefined || isProtected(tx, stack) || holdsSchedules(tx)) return undefined
+  const way = findWayBack(tx, stack, (one) => isBackup(one) && one.data.every((group) => group.nodeId === nodeId))
+  if (!way) return undefined
+  const text = `${way.command} to return ${stack} to its backup of ${new Date(way.timeMs).toISOString()}, which loses the later writes`
+  return { text, momentMs: sinceMs }
 }
 
 /** With `x-failover`, one command promotes the whole stack. A volume with the stack's name would be meant instead. */

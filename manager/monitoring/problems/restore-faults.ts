@@ -1,6 +1,6 @@
 import { asSentence } from '#base/sentence.js'
 import { isFailedDrill } from '#model/backups/backup-drill.js'
-import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
+import { policyOf } from '#model/backups/restore-kind.js'
 import { hasRestoreEnded, isSwitching } from '#model/backups/stack-restore.js'
 import { isDeadHost } from '#model/hosts/outages.js'
 import { failureOfRestore } from '#model/monitoring/failure-of.js'
@@ -8,6 +8,7 @@ import { describeRemedy, describeRestoreFailure } from '#model/monitoring/failur
 import { stackSubject, type Fault } from '#model/monitoring/problem.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
 import { backupPolicyOf } from '../../stack-copies/rules/policy.js'
+import { adviseRepair } from '../../stack-copies/rules/way-back-advice.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** A restore tries again by itself, so an early error is no problem yet. */
@@ -18,13 +19,13 @@ const switchMaxMs = 10 * 60_000
 export function stuckRestoreFaults(tx: ReadTx, nowMs: number): Fault[] {
   return tx.list('stackRestore').flatMap((restore): Fault[] => {
     const { stack, phase, error, isMixed, changedAtMs, parts } = restore
-    const { name, repair, isThrowaway } = policyOf(restore)
+    const { name, isThrowaway } = policyOf(restore)
     const limitMs = error !== '' ? obstacleMaxMs : isSwitching(phase) ? switchMaxMs : Infinity
     if (isThrowaway || (hasRestoreEnded(phase) ? !isMixed : nowMs - changedAtMs < limitMs)) return []
     const effect = isMixed ? ', and its services are stopped' : ''
     const wait = phase === 'stopping' ? 'Its old tasks have not ended.' : 'Its nodes have not put the data in place.'
     const failure = failureOfRestore(restore)
-    const wayOut = isFromSnapshot(restore) ? `${repair}.` : 'Fix the cause, then restore the stack again.'
+    const wayOut = `Fix the cause, then ${adviseRepair(tx, restore)}.`
     const remedy = hasRestoreEnded(phase) ? wayOut : failure && describeRemedy(failure)
     return [
       {

@@ -4,7 +4,7 @@ import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { isWithin } from '#model/data/directory-move.js'
 import { explainLackOfRoom } from '../rules/snapshot-parts.js'
 import { nameSavedData } from '../rules/snapshot-reach.js'
-import { listSnapshotNodes, momentIdOf } from '../rules/snapshots.js'
+import { kindOfSnapshot, listSnapshotNodes, momentIdOf } from '../rules/snapshots.js'
 
 /** A moment whose data is on the nodes. */
 export interface NodeMoment {
@@ -19,7 +19,7 @@ export interface NodeMoment {
 
 export function momentOfSnapshot(snapshot: StackSnapshot): NodeMoment {
   const { cause, beforeRevision, description, expiresAtMs } = snapshot
-  const kind = cause === 'rollback' ? 'replaced' : 'snapshot'
+  const kind = kindOfSnapshot(snapshot)
   const ofRevision = `before ${kind === 'replaced' ? 'the restore in ' : ''}revision ${beforeRevision}`
   const reason = beforeRevision > 0 ? ofRevision : cause === 'hourly' ? 'hourly' : 'on request'
   return { id: momentIdOf(snapshot), kind, reason, description, expiresAtMs, snapshot }

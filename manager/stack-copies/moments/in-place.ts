@@ -2,7 +2,6 @@ import { TimeLimit } from '#base/clock.js'
 import { conflict, notFound, unavailable } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import type { RestorePlan } from '#model/backups/restore-requests.js'
-import { removalMomentId, restoreCommand } from '#model/backups/stack-moment.js'
 import type { RestoreOrder } from '#model/backups/stack-restore.js'
 import type { ServiceId } from '#model/ids.js'
 import { outdatedPlan } from '#model/stacks/change-plan.js'
@@ -23,10 +22,10 @@ import {
 } from '../restore/rollback-notes.js'
 import { listTooLargeToCopy } from '../restore/room-for-copies.js'
 import type { RestoreDeps } from '../restore/steps.js'
-import { findRemovedStack } from '../rules/removed-stacks.js'
 import { findRunningRestore, replaceRestore } from '../rules/restores.js'
 import { checkMayKeepReplaced } from '../rules/snapshot-retention.js'
 import { startSnapshot } from '../rules/snapshots.js'
+import { findWayBack, isRemoval } from '../rules/way-back-advice.js'
 import type { NodeMoment } from './describe.js'
 import { findOnNodes, findSnapshot } from './find.js'
 import { describeRunning, planIdOf, type Choice, type WayBack } from './way-back.js'
@@ -54,10 +53,10 @@ const planIdFor = (tx: ReadTx, choice: Choice, { snapshot, description }: NodeMo
 export function checkMayBegin(tx: ReadTx, stack: string, actor: Actor): void {
   checkRestoreTurn(tx, orderOf(stack, '', actor), [])
   if (membersOf(tx, stack, 'service').length > 0) return
-  const remedy =
-    findRemovedStack(tx, stack)?.state === 'kept'
-      ? `It was removed: first bring it back with "${restoreCommand(stack, removalMomentId)}"`
-      : 'If a snapshot of it is left, open that as a copy with --as NAME'
+  const way = findWayBack(tx, stack, isRemoval)
+  const remedy = way
+    ? `It was removed: first bring it back with ${way.command}`
+    : 'If a snapshot of it is left, open that as a copy with --as NAME'
   throw notFound(`stack ${stack} not found. ${remedy}`)
 }
 

@@ -13,7 +13,7 @@ import { findBackupPlace } from '../rules/place.js'
 import { describeWithAllData } from '../rules/snapshot-contents.js'
 import { confirmSnapshots } from '../rules/snapshot-losses.js'
 import { nameSavedData } from '../rules/snapshot-reach.js'
-import { isRegular, listSnapshots } from '../rules/snapshots.js'
+import { listMomentRows } from '../rules/snapshots.js'
 import { compareData, encodeNodeMoment, momentOfSnapshot } from './describe.js'
 import { findHeldMoments, mayUseKeptData } from './held-copies.js'
 
@@ -22,10 +22,9 @@ const repositoryTimeoutMs = 20_000
 export const nodesTimeoutMs = 60_000
 const reasonLengthMax = 300
 
-/** The snapshots that are moments to users, in any state. */
+/** The snapshots that the actor may return to, in any state. */
 export function listMomentSnapshots(tx: ReadTx, stack: string, actor: Actor): StackSnapshot[] {
-  if (!mayUseKeptData(tx, stack, actor)) return []
-  return listSnapshots(tx, stack).filter((one) => isRegular(one) || one.cause === 'rollback')
+  return mayUseKeptData(tx, stack, actor) ? listMomentRows(tx, stack) : []
 }
 
 export const namePresentData = (tx: ReadTx, stack: string): string[] =>

@@ -5,6 +5,7 @@ import type { OrderOf, RestoreTarget } from '#model/backups/backup-jobs.js'
 import { partWithin } from '#model/data/directory-move.js'
 import { parseHeld } from '#model/backups/kept-set.js'
 import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
+import { adviseChoice } from '#model/backups/stack-moment.js'
 import { withFailure, type RestoreOrder, type StackRestore } from '#model/backups/stack-restore.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { Availability, NodeState } from '#model/node.js'
@@ -12,6 +13,7 @@ import { keepsItsFiles } from '../../data/rules/directory-homes.js'
 import type { ReadTx } from '../../store/store.js'
 import { findTaskLabels } from '../../volume-copies/restore/task-labels.js'
 import { describeUnusable } from '../rules/snapshot-choice.js'
+import { adviseBackup } from '../rules/way-back-advice.js'
 import { placeNameOf, type DataGroup } from './contents.js'
 import { findHome, findNewHome, isPath } from './homes.js'
 
@@ -28,12 +30,15 @@ export function getKeptSnapshot(tx: ReadTx, order: RestoreOrder): StackSnapshot 
 
 /** Throws unless each node of the snapshot is ready. A volume that has moved comes back to it, but no directory can. */
 export function checkSnapshotNodes(tx: ReadTx, order: RestoreOrder, groups: readonly DataGroup[]): void {
+  // Who wants a copy must not be told to replace the original.
+  const instead = (): string =>
+    policyOf(order).isCopy ? adviseChoice(order.original, 'backup') : adviseBackup(tx, order.original)
   for (const { saved, targets, users } of groups) {
     const { nodeId, nodeName } = saved
     const node = tx.get('node', nodeId)
     const place = `the snapshot of ${saved.sources.map(({ name, path }) => path ?? name).join(', ')} is on ${nodeName}`
-    if (!node) throw conflict(`${place}, which has left the swarm. Restore a backup instead`)
-    if (!keepsItsFiles(node)) throw conflict(`${place}, which is down. Bring it back, or restore a backup`)
+    if (!node) throw conflict(`${place}, which has left the swarm. Instead, ${instead()}`)
+    if (!keepsItsFiles(node)) throw conflict(`${place}, which is down. Bring it back, or ${instead()}`)
     if (node.status.state !== NodeState.ready) throw unavailable(`${place}, which is not connected. Try again soon`)
     if (node.spec.availability !== Availability.active)
       throw conflict(`${place}, which takes no tasks. Run "skep node update --availability active ${nodeName}" first`)

@@ -1,5 +1,4 @@
 /* The changes of a restore that follow from the store alone. */
-import { isFromSnapshot } from '#model/backups/restore-kind.js'
 import {
   hasRestoreEnded,
   isPreparing,
@@ -18,6 +17,7 @@ import type { ReadTx } from '../../store/store.js'
 import { findReplicaSet, hasPrimary } from '../rules/newest-members.js'
 import { waitForRestore } from '../rules/restore-gates.js'
 import { asDone, withOutcome } from '../rules/restores.js'
+import { adviseRepair } from '../rules/way-back-advice.js'
 import { findRestoreWait } from './obstacles.js'
 
 /** Some software needs the late members before any member works, so they do not wait for ever. */
@@ -37,8 +37,7 @@ export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number)
   if (phase === 'stopping') return hasTasks(tx, stack) ? restore : { ...restore, phase: 'swapping', changedAtMs: nowMs }
   if (phase === 'swapping') {
     if (!lost) return restore
-    const other = isFromSnapshot(restore) ? 'restore a backup' : 'run the restore again'
-    const remedy = `Bring it back, or ${other} to use the other nodes`
+    const remedy = `Bring it back. To use the other nodes instead, ${adviseRepair(tx, restore)}`
     const next = withFailure(restore, { kind: 'node-awaited', nodeId: lost.nodeId, nodeName: lost.nodeName, remedy })
     return next.error === restore.error ? restore : next
   }

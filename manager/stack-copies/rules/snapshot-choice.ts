@@ -1,11 +1,12 @@
 /* Decides which snapshot a rollback with data means. If that one is missing, no other takes its place. */
 import { conflict, notFound } from '#base/errors.js'
 import { isUndoActor } from '#model/access/actor.js'
-import { momentIdBefore, restoreCommand } from '#model/backups/stack-moment.js'
+import { momentIdBefore } from '#model/backups/stack-moment.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { mayReturnTo, type StoredRevision } from '#model/stacks/stack-record.js'
 import type { ReadTx } from '../../store/store.js'
-import { listSnapshots } from './snapshots.js'
+import { listSnapshots, momentIdOf } from './snapshots.js'
+import { findWayBack } from './way-back-advice.js'
 
 /** The revision whose code and data the snapshot has. */
 export const revisionOfSnapshot = ({ beforeRevision }: StackSnapshot): number => beforeRevision - 1
@@ -49,9 +50,11 @@ export function findDefaultSnapshot(tx: ReadTx, stack: string): StackSnapshot | 
 export function chooseSnapshot(tx: ReadTx, stack: string, revision: number): StackSnapshot {
   const snapshot = revision > 0 ? findSnapshotBefore(tx, stack, revision + 1) : findDefaultSnapshot(tx, stack)
   // A command that is typed twice, or that a script repeats, must not bring back the data that it has just replaced.
-  if (revision === 0 && snapshot?.cause === 'rollback' && snapshot.state === 'kept')
+  const isRestore = revision === 0 && snapshot?.cause === 'rollback'
+  const undo = isRestore && findWayBack(tx, stack, ({ id }) => id === momentIdOf(snapshot))
+  if (undo)
     throw conflict(
-      `revision ${snapshot.beforeRevision} of stack ${stack} is a rollback with data already. To undo it, run "${restoreCommand(stack, momentIdBefore(snapshot.beforeRevision))}"`,
+      `revision ${snapshot.beforeRevision} of stack ${stack} is a rollback with data already. To undo it, run ${undo.command}`,
     )
   if (snapshot?.state === 'kept') return snapshot
   if (snapshot) throw conflict(`${describeUnusable(snapshot)}. ${describeOtherWays(stack)}`)

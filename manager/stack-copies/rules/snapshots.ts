@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { must } from '#base/assert.js'
 import { conflict } from '#base/errors.js'
 import { shortId } from '#base/short-id.js'
-import { momentIdBefore } from '#model/backups/stack-moment.js'
+import { momentIdBefore, type MomentKind } from '#model/backups/stack-moment.js'
 import type { StackDescription } from '#model/backups/stack-backup.js'
 import { keptForMsOf, type StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { describeForSnapshot } from './snapshot-contents.js'
@@ -42,6 +42,12 @@ export function listKeepers({ keptId, description }: StackSnapshot): { nodeId: s
 /** Whether the leader has taken it of the running stack, to go back to it. */
 export const isRegular = ({ cause }: StackSnapshot): boolean =>
   cause === 'deployment' || cause === 'hourly' || cause === 'request'
+
+/** The snapshots that are moments to users, in any state. */
+export const listMomentRows = (tx: ReadTx, stack: string): StackSnapshot[] =>
+  listSnapshots(tx, stack).filter((one) => isRegular(one) || one.cause === 'rollback')
+
+export const kindOfSnapshot = ({ cause }: StackSnapshot): MomentKind => (cause === 'rollback' ? 'replaced' : 'snapshot')
 
 /**
  * Records a snapshot of the stack as it was before the transaction. The leader then takes it, unless it is that of a

@@ -31,8 +31,6 @@ export interface RestorePolicy {
   holdsStack: boolean
   /** Without room for these, it is refused. */
   needsRoomFor: 'every-task' | 'every-service' | 'the-data'
-  /** The way out if it has broken off during its swap. */
-  repair: string
 }
 
 const ofBackup = {
@@ -45,7 +43,6 @@ const ofBackup = {
   consumesSnapshot: false,
   holdsStack: true,
   needsRoomFor: 'every-service',
-  repair: 'Restore it again',
 } as const satisfies RestorePolicy
 
 const restorePolicies: Record<RestoreKind, RestorePolicy> = {
@@ -53,7 +50,7 @@ const restorePolicies: Record<RestoreKind, RestorePolicy> = {
   copy: { ...ofBackup, isCopy: true, seal: 'if-the-original-exists' },
   test: { ...ofBackup, isCopy: true, seal: 'always', isThrowaway: true, holdsStack: false, needsRoomFor: 'every-task' },
   recovery: { ...ofBackup, isUnattended: true, holdsStack: false, needsRoomFor: 'the-data' },
-  rollback: { ...ofBackup, name: 'rollback', source: 'snapshot', repair: 'Undo the rollback or restore a backup' },
+  rollback: { ...ofBackup, name: 'rollback', source: 'snapshot' },
   fork: {
     ...ofBackup,
     name: 'fork',
@@ -61,7 +58,6 @@ const restorePolicies: Record<RestoreKind, RestorePolicy> = {
     isCopy: true,
     seal: 'always',
     consumesSnapshot: true,
-    repair: 'Remove it and fork again',
   },
 }
 

@@ -89,7 +89,12 @@ export const oldCopyIdPrefix = 'old-'
 
 export const isOldCopyId = (id: string): boolean => /^old-[0-9a-f]{8}$/.test(id)
 
+/** The id has to come from a moment that exists. On the managers, `findWayBack` sees to that. */
 export const restoreCommand = (stack: string, id: string): string => `skep restore ${stack} --at ${id}`
+
+/** The advice where skep knows no moment that would help. It is a clause. */
+export const adviseChoice = (stack: string, what: 'moment' | 'backup' = 'moment'): string =>
+  `choose a ${what} from "skep restore ${stack}"`
 
 export function encodeMoment(moment: StackMoment): StackMomentJson {
   return {

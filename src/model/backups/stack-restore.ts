@@ -4,6 +4,7 @@ import { restoreMessage } from '../monitoring/failure-message.js'
 import type { Meta } from '../object.js'
 import type { BackupPlace } from './backup-place.js'
 import { policyOf, type RestoreKind } from './restore-kind.js'
+import { adviseChoice } from './stack-moment.js'
 import type { Lifetime } from '../stacks/stack-lifetime.js'
 import type { SealOpenings } from '../stacks/stack-seal.js'
 import type { Proof } from '../stacks/proof.js'
@@ -118,8 +119,14 @@ export function isSwitching(phase: RestorePhase): boolean {
   return phase === 'stopping' || phase === 'swapping'
 }
 
-/** Says which data a restore has replaced before it was held up. Undefined unless it has replaced some, and not all. */
-export function describeHalfRestored(restore: StackRestore): string | undefined {
+/**
+ * Says which data a restore has replaced before it was held up. Undefined unless it has replaced some, and not all. `repair`
+ * is a clause with the way out.
+ */
+export function describeHalfRestored(
+  restore: StackRestore,
+  repair = adviseChoice(restore.original),
+): string | undefined {
   const { stack, parts, kept, error, revision } = restore
   const swapped = parts.filter(({ state }) => state === 'swapped')
   if (error === '' || (revision > 0 && swapped.length === parts.length)) return undefined
@@ -128,5 +135,5 @@ export function describeHalfRestored(restore: StackRestore): string | undefined 
     ...kept.map(({ name, nodeName }) => `${name} on ${nodeName}`),
   ])
   if (replaced.size === 0) return undefined
-  return `stack ${stack} has data of two moments, because its ${policyOf(restore).name} has only replaced ${[...replaced].join(', ')}. ${policyOf(restore).repair} before you use that data`
+  return `stack ${stack} has data of two moments, because its ${policyOf(restore).name} has only replaced ${[...replaced].join(', ')}. Before you use that data, ${repair}`
 }

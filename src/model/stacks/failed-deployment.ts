@@ -1,6 +1,6 @@
 /** Describes a stack after a failed deployment, in the words that commands, problems and alerts share. */
 import { listSome } from '#base/list-some.js'
-import { momentIdBefore, restoreCommand } from '../backups/stack-moment.js'
+import { adviseChoice, momentIdBefore, restoreCommand } from '../backups/stack-moment.js'
 import { namedMax, type AftermathJson } from './aftermath.js'
 import { isFailing } from './recheck.js'
 
@@ -91,12 +91,10 @@ export function describeChoices(
 ): string {
   if (failed?.Rollback === 'pending' || aftermath?.Verdict?.Outcome === 'running') return ''
   const { Reason: reason = '', Target: target } = failed ?? {}
-  const dataTarget = aftermath?.Snapshot?.Target ?? failed?.DataTarget
-  // A leader of 0.5.0 does not name the data.
-  const data = listSome(aftermath?.Snapshot?.Data ?? ['the data'], namedMax)
+  const snapshot = aftermath?.Snapshot
   const withData =
-    dataTarget !== undefined &&
-    `run "${restoreCommand(stack, momentIdBefore(dataTarget + 1))}". That returns the code and ${data} to the moment before revision ${dataTarget + 1}, and drops all later writes there.`
+    snapshot &&
+    `run "${restoreCommand(stack, momentIdBefore(snapshot.Target + 1))}". That returns the code and ${listSome(snapshot.Data, namedMax)} to the moment before revision ${snapshot.Target + 1}, and drops all later writes there.`
   if (failed?.Rollback === 'failed' || (failed?.Rollback !== 'none' && isFailing(aftermath?.Verdict))) {
     if (withData) return `If the earlier version cannot use the data as it is now, ${withData}`
     if (reason !== '' && target !== undefined)
@@ -111,11 +109,11 @@ export function describeChoices(
   if (withData) return `${withoutData}If the failed version has damaged the data, ${withData}`
   if (reason === '') return ''
   if (target === undefined) return 'Deploy a corrected version.'
-  return `${withoutData}That undoes no changes to data, so if the earlier version cannot read it, choose a moment from "skep restore ${stack}" instead.`
+  return `${withoutData}That undoes no changes to data, so if the earlier version cannot read it, ${adviseChoice(stack)} instead.`
 }
 
 export const adviseEarlierData = (stack: string): string =>
-  `If the earlier version cannot use the data, deploy a corrected version or choose a moment from "skep restore ${stack}".`
+  `If the earlier version cannot use the data, deploy a corrected version or ${adviseChoice(stack)}.`
 
 function describeWaysOn(stack: string, target: number): string {
   return `Deploy a corrected version, or go back anyway with "skep stack rollback --to ${target} ${stack}".`

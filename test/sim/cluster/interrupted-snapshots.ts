@@ -112,7 +112,7 @@ class Shop {
     })
     const plan = await this.call('the plan', (control) => control.planRestore(requestOf('')))
     if (new Set(plan.parts.map(({ nodeId }) => nodeId)).size < 2) this.cluster.violate('the data is on one host')
-    await this.call('the rollback', (control) => control.restoreStack(requestOf(plan.id ?? '')))
+    await this.call('the rollback', (control) => control.restoreStack(requestOf(plan.id)))
     const view = await this.finishRestore('shop', killAtStep)
     this.replacedRevision = (view.get('stackRestore', 'shop')?.revision ?? 1) - 1
     this.images = { present: this.images.former, former: this.images.present }

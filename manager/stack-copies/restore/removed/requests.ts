@@ -20,6 +20,7 @@ import { changeBytesMax } from '../../../stacks/record.js'
 import { updateStackRow } from '../../../stacks/rules/stack-row.js'
 import type { WriteTx } from '../../../store/store.js'
 import { findRemovedStack } from '../../rules/removed-stacks.js'
+import { adviseBackup } from '../../rules/way-back-advice.js'
 import { listMissingImages } from '../missing-images.js'
 import { hasTasks } from '../transitions.js'
 import { toChangeRequest } from '../write-restore.js'
@@ -61,7 +62,7 @@ export async function prepareReturn(deps: ChangeDeps, snapshot: StackSnapshot, a
   const deployment = prepareRestore(toChangeRequest(deps.store.view(), stack, objects, found.parts), stack)
   const services = description.objects.services.map((spec) => ({ id: '' as ServiceId, spec }))
   const notes = [...found.notes, ...[...(await findOutsideWriters(deps, services)).values()].flat()]
-  const remedy = `stack ${stack} stays removed, because it would start without that data. Bring the data back, or restore the stack's backup. To do without a volume or directory that is gone, create an empty one in its place`
+  const remedy = `stack ${stack} stays removed, because it would start without that data. Bring the data back, or ${adviseBackup(deps.store.view(), stack)}. To do without a volume or directory that is gone, create an empty one in its place`
   const errors = [...found.errors, ...(found.errors.length > 0 ? [remedy] : []), ...listMissingImages(deps, snapshot)]
   return { ...found, snapshot, deployment, actor, notes, errors }
 }

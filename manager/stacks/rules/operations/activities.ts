@@ -8,6 +8,7 @@ import { isImageFollower } from '#model/images/followed-image.js'
 import type { Service } from '#model/service.js'
 import { listRunningMigrations } from '../../../orchestrator/rules/migrations.js'
 import { awaitsBackup, awaitsRecovery } from '../../../stack-copies/rules/recovery.js'
+import { adviseRepair } from '../../../stack-copies/rules/way-back-advice.js'
 import { listSnapshots } from '../../../stack-copies/rules/snapshots.js'
 import type { ReadTx } from '../../../store/store.js'
 import { membersOf, stackOf } from '../members.js'
@@ -38,7 +39,8 @@ type RestoreStage = (typeof restoreStages)[number]
 type RevisionKind = (typeof revisionKinds)[number]
 
 export type Activity = { stack: string } & (
-  | { kind: RestoreStage | 'half-restored'; restore: StackRestore }
+  | { kind: RestoreStage; restore: StackRestore }
+  | { kind: 'half-restored'; restore: StackRestore; repair: string }
   | { kind: 'move'; move: VolumeMove }
   | { kind: 'migration' | 'stop'; service: Service }
   | { kind: RevisionKind; revision: number }
@@ -91,7 +93,9 @@ function findActivity(tx: ReadTx, subject: Subject, kind: ActivityKind): Activit
       const restore = listRestores(tx, subject).find((one) =>
         kind === 'half-restored' ? one.isMixed && !isSwitching(one.phase) : stageOf(one) === kind,
       )
-      return restore && { kind, stack: restore.stack, restore }
+      if (!restore) return undefined
+      const found = { stack: restore.stack, restore }
+      return kind === 'half-restored' ? { ...found, kind, repair: adviseRepair(tx, restore) } : { ...found, kind }
     }
     case 'awaited-backup':
       return awaitsBackup(tx, stack) ? { kind, stack } : undefined

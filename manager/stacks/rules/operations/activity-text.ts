@@ -1,5 +1,5 @@
 import { policyOf } from '#model/backups/restore-kind.js'
-import { hasRestoreEnded, type StackRestore } from '#model/backups/stack-restore.js'
+import type { StackRestore } from '#model/backups/stack-restore.js'
 import { waitForMigration } from '../../../orchestrator/rules/migrations.js'
 import type { Activity } from './activities.js'
 
@@ -26,8 +26,12 @@ function describe(activity: Activity): Words {
     case 'swap':
     case 'stuck-swap':
     case 'head-start':
-    case 'half-restored':
       return describeRestore(activity.restore, activity.kind === 'stuck-swap')
+    case 'half-restored': {
+      const { name } = policyOf(activity.restore)
+      const state = `the ${name} of stack ${stack} has broken off, so its nodes may have data of different moments`
+      return { name: `the ${name} of the stack`, state, remedy: `First ${activity.repair}` }
+    }
     case 'awaited-backup':
       return {
         name: 'the recovery of the stack',
@@ -90,12 +94,8 @@ function describe(activity: Activity): Words {
 
 function describeRestore(restore: StackRestore, isStuck: boolean): Words {
   const { stack } = restore
-  const { name: what, source, repair } = policyOf(restore)
+  const { name: what, source } = policyOf(restore)
   const name = `the ${what} of the stack`
-  if (hasRestoreEnded(restore.phase)) {
-    const state = `the ${what} of stack ${stack} has broken off, so its nodes may have data of different moments`
-    return { name, state, remedy: repair }
-  }
   const state = `stack ${stack} is being restored from a ${source}`
   const remedy = `Wait until that ${what} has ended`
   if (isStuck) return { name, state, remedy: `${remedy}. It is stuck, and "skep status ${stack}" says why` }

@@ -6,12 +6,6 @@ interface RevisionRef {
   number: number
 }
 
-/** A removed stack comes back without a number. */
-interface RollbackRequest {
-  stack: string
-  number?: number | undefined
-}
-
 export const stackOperations = {
   'stack.list': defineCall('read', ({ api }, _: undefined) => api.stacks.list()),
   'stack.inspect': defineCall('read', ({ api }, stack: string) => api.stacks.inspect(stack)),
@@ -24,11 +18,11 @@ export const stackOperations = {
     api.stacks.listRefusals(kind, id),
   ),
   'stack.revision': defineCall('read', ({ api }, { stack, number }: RevisionRef) => api.stacks.revision(stack, number)),
-  'stack.planRollback': defineCall('read', async ({ api }, { stack, number }: RollbackRequest) =>
+  'stack.planRollback': defineCall('read', async ({ api }, { stack, number }: RevisionRef) =>
     api.plans.make(await api.stacks.prepareRollback(stack, number)),
   ),
   /** Goes on only if `planId` is still the rollback's plan, as `--if-plan` does. Returns warnings. */
-  'stack.rollback': defineCall('write', async ({ api, signal }, request: RollbackRequest & { planId: string }) => {
+  'stack.rollback': defineCall('write', async ({ api, signal }, request: RevisionRef & { planId: string }) => {
     if (!request.planId) throw invalid('a rollback needs the id of its plan')
     const changes = await api.stacks.prepareRollback(request.stack, request.number)
     signal.throwIfAborted()

@@ -136,7 +136,7 @@ export class Shop {
 
   async rollBackData(control: Control): Promise<string> {
     const requestOf = (planId: string) => ({ stack, original: stack, at: '', rollback: { revision: 1, planId } })
-    const { id = '' } = await control.planRestore(requestOf(''))
+    const { id } = await control.planRestore(requestOf(''))
     return (await control.restoreStack(requestOf(id))).restoreId
   }
 

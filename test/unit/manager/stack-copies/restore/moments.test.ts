@@ -19,7 +19,7 @@ const listIds = async (world: World): Promise<string[]> =>
   (await world.control.listMoments('shop', admin)).moments.map(({ id }) => id)
 
 async function restore(world: World, id: string, stack = 'shop'): Promise<string[]> {
-  const { id: planId = '' } = await planOf(world, id, stack)
+  const { id: planId } = await planOf(world, id, stack)
   world.starts.clear()
   await world.control.restoreStack({ stack, original: 'shop', at: '', moment: { id, planId } }, admin)
   return [await world.finish(stack), ...world.listStarts()]
@@ -97,7 +97,7 @@ describe('the return to a moment', () => {
 
   it('brings back the data of the other nodes after one was removed, but not by an earlier plan', async () => {
     await using world = await deploySpread()
-    const { id: planId = '' } = await planOf(world, 'before-3')
+    const { id: planId } = await planOf(world, 'before-3')
     await world.setDown('n2')
     await world.manager.store.update((tx) => tx.remove('node', 'n2'))
     await world.manager.pass(5_000, 2_500)

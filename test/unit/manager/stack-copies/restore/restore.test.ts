@@ -156,7 +156,7 @@ describe('the restore of a stack', () => {
       const release = await startUpTo(world, 'swap', home)
       await world.setDown(home)
       release()
-      assert.match(await world.finish(), /^swapping: n\d is down. Bring it back, or run the restore again/)
+      assert.match(await world.finish(), /^swapping: n\d is down. Bring it back. To use the other nodes instead, /)
       assert.equal(world.starts.size, 0)
       assert.match(maintenanceRowOf(world.view, 'shop') ?? '', /rules/)
       return [world, home]

@@ -31,7 +31,7 @@ export const planRollback = (world: World, revision = 0, actor = admin) =>
   world.plan({ rollback: { revision, planId: '' } }, actor)
 
 export async function startRollback(world: World, revision = 0, actor = admin): Promise<void> {
-  const { id: planId = '' } = await planRollback(world, revision, actor)
+  const { id: planId } = await planRollback(world, revision, actor)
   world.starts.clear()
   await world.control.restoreStack({ stack: 'shop', original: 'shop', at: '', rollback: { revision, planId } }, actor)
 }

@@ -52,7 +52,7 @@ describe('the rollback of a stack with its data', () => {
 
   it('refuses a request that comes again, instead of undoing itself', async () => {
     await using world = await deployTwice()
-    const { id: planId = '' } = await planRollback(world)
+    const { id: planId } = await planRollback(world)
     await rollBack(world)
     await assert.rejects(
       planRollback(world),

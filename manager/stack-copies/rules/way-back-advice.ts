@@ -1,0 +1,63 @@
+/* Every message of the managers that advises a way back for a stack gets it here, so that it names a moment which exists. */
+import { shortId } from '#base/short-id.js'
+import { policyOf } from '#model/backups/restore-kind.js'
+import type { SavedGroup } from '#model/backups/stack-backup.js'
+import {
+  adviseChoice,
+  momentIdBefore,
+  removalMomentId,
+  restoreCommand,
+  type StackMoment,
+} from '#model/backups/stack-moment.js'
+import { hasRestoreEnded, type StackRestore } from '#model/backups/stack-restore.js'
+import type { ReadTx } from '../../store/store.js'
+import { removalIdOf } from './removed-stacks.js'
+import { kindOfSnapshot, listMomentRows, momentIdOf } from './snapshots.js'
+
+export interface KnownMoment extends Pick<StackMoment, 'id' | 'kind' | 'timeMs'> {
+  data: readonly SavedGroup[]
+}
+
+type Wish = (moment: KnownMoment) => boolean
+
+export const isBackup: Wish = ({ kind }) => kind === 'backup'
+export const isRemoval: Wish = ({ kind }) => kind === 'removal'
+
+/** The part of the list of moments that needs no question to a node or the repository. Of the backups, that is the last one. */
+function listKnownMoments(tx: ReadTx, stack: string): KnownMoment[] {
+  const snapshots = listMomentRows(tx, stack).filter(({ state }) => state === 'kept')
+  const [removal, backup] = [tx.get('stackSnapshot', removalIdOf(stack)), tx.get('stackBackup', stack)?.last]
+  const moments: KnownMoment[] = snapshots.map((one) => ({
+    ...one.description,
+    id: momentIdOf(one),
+    kind: kindOfSnapshot(one),
+  }))
+  if (removal?.state === 'kept') moments.push({ ...removal.description, id: removalMomentId, kind: 'removal' })
+  if (backup) moments.push({ ...backup, id: shortId(backup.id), kind: 'backup' })
+  return moments.sort((a, b) => b.timeMs - a.timeMs)
+}
+
+/** The newest moment that fits the wish, with the command that returns to it, in quotes. */
+export function findWayBack(tx: ReadTx, stack: string, wish: Wish): (KnownMoment & { command: string }) | undefined {
+  const moment = listKnownMoments(tx, stack).find(wish)
+  return moment && { ...moment, command: `"${restoreCommand(stack, moment.id)}"` }
+}
+
+/** A clause with the command for the newest backup that fits the wish. Without one, it points to the list. */
+export function adviseBackup(tx: ReadTx, stack: string, wish: Wish = () => true): string {
+  const way = findWayBack(tx, stack, (moment) => isBackup(moment) && wish(moment))
+  if (!way) return adviseChoice(stack, 'backup')
+  return `return to the backup of ${new Date(way.timeMs).toISOString()} with ${way.command}`
+}
+
+/** A clause with the way out of a restore that is stuck in its swap, or has broken off there. */
+export function adviseRepair(tx: ReadTx, restore: StackRestore): string {
+  const { stack, backupId, phase, revision } = restore
+  const { name, source, isCopy } = policyOf(restore)
+  if (isCopy) return `remove ${stack}, and ${name === 'fork' ? 'fork' : 'restore it'} again`
+  // A later backup may have the damage that the user wanted to undo.
+  if (source === 'backup') return adviseBackup(tx, stack, ({ id }) => id === shortId(backupId))
+  // Only a backup can supersede a swap that is stuck.
+  const undo = hasRestoreEnded(phase) && findWayBack(tx, stack, ({ id }) => id === momentIdBefore(revision))
+  return undo ? `undo it with ${undo.command}` : adviseBackup(tx, stack)
+}
