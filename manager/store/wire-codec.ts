@@ -2,9 +2,9 @@ import { invalid } from '#base/errors.js'
 import { releaseMinOf } from '#model/release.js'
 import type { Task } from '#model/task.js'
 import { withoutGuard } from '#model/upgrade/log-guards.js'
+import { withFlags, type RestoreMessage } from '#model/upgrade/restore-flags.js'
 import { upgradeRow } from '#model/upgrade/upgrade-row.js'
 import { storeChangeCodecOf } from '#wire/encoding/object-codecs.js'
-import { fromRestoreMessage, toRestoreMessage, type RestoreMessage } from '#wire/encoding/restore-codec.js'
 import { idOf, type ChangeCodec, type ReleasedAddress, type StoreAction, type TasksBefore } from './change.js'
 import { checkThisRelease } from './release-guard.js'
 import { storedTask } from './stored-task.js'
@@ -65,7 +65,7 @@ function toWire(action: StoreAction, before: TasksBefore | undefined): WireActio
   written.id = idOf(action)
   if (progress) written.progress = progress
   else if (action.action !== 'remove')
-    written[action.table] = action.table === 'stackRestore' ? toRestoreMessage(action.object) : action.object
+    written[action.table] = action.table === 'stackRestore' ? withFlags(action.object) : action.object
   return written as WireAction
 }
 
@@ -87,8 +87,7 @@ function toAction(written: WireAction, before: TasksBefore | undefined): StoreAc
       ? { table, action: 'update', object: upgradeTask(withProgress(old, written.progress)) }
       : { table, action: 'remove', id }
   }
-  const row =
-    table === 'stackRestore' ? written.stackRestore && fromRestoreMessage(written.stackRestore) : written[table]
+  const row = written[table]
   if (!row || (action !== 'create' && action !== 'update'))
     throw invalid(`a change of the ${table} ${id} has no object`)
   const object = upgradeRow(table, row)

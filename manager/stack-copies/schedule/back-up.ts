@@ -59,7 +59,7 @@ async function backUpSwarm(run: Run, { key }: BackupPlace, imageIds: string[]): 
   const results = await saveData(run, () => false)
   const { images, leftOut, failures } = await saveImages(run, imageIds)
   const summary = summarize(run, results, leftOut)
-  const { data, readOnlyData = [] } = summary
+  const { data, readOnlyData } = summary
   run.report(stepOf("saving the swarm's state"))
   await deps.store.update((tx) => {
     const record = tx.get('stackBackup', wholeSwarm)
@@ -88,7 +88,7 @@ function summarize(
   { deps, survey, startedMs, last }: Run,
   results: GroupResult[],
   leftOutImages: readonly LeftOut[],
-): Omit<LastStackBackup, 'id' | 'revision'> {
+): Omit<LastStackBackup, 'id' | 'revision' | 'images'> {
   const all = results.flatMap(({ saved }) => saved)
   const skipped = results.flatMap((result) => result.skipped)
   const ofNodes = survey.included.flatMap((one) => {

@@ -80,7 +80,7 @@ export async function saveImages(run: Run, storedIds: readonly string[]): Promis
 
 /** The repository lists images by their ids. Only the last backup knows that it also has the document with the digest. */
 function isStored({ last }: Run, storedIds: readonly string[], { id, digest }: SavedImage): boolean {
-  const hasDigest = digest === undefined || last?.images?.some((one) => one.id === id && one.digest === digest) === true
+  const hasDigest = digest === undefined || last?.images.some((one) => one.id === id && one.digest === digest) === true
   return hasDigest && storedIds.includes(id)
 }
 

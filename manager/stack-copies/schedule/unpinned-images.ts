@@ -45,7 +45,7 @@ export async function findUnpinnedImages(run: Run, services: readonly Service[])
       if (ofManager?.isInRegistry === false && run.survey.stack !== wholeSwarm)
         all.found.push(...ofManager.builds.map((build) => ({ image: { ...build, name }, nodeId: ofManager.nodeId })))
       const chosen = chooseImages(service, name, used)
-      const earlier = run.last?.images?.filter((one) => one.service === service.spec.name && one.name === name) ?? []
+      const earlier = run.last?.images.filter((one) => one.service === service.spec.name && one.name === name) ?? []
       all.found.push(...(used.length > 0 ? chosen : earlier.map((image) => ({ image }))))
       const isSaved = ({ builds }: Answer): boolean => chosen.some(({ image }) => image.id === builds[0]?.id)
       if (used.some((one) => !isSaved(one) && (!one.isInRegistry || chosen.length === 0))) leaveOut('unpinned')

@@ -129,6 +129,6 @@ function toListedBackup({
     Revision: revision,
     Bytes: bytes,
     Scheduled: isScheduled,
-    ...(isPartial && { Partial: true, Lacks: describeGaps({ isPartial, gaps }) }),
+    ...(isPartial && { Partial: true, Lacks: describeGaps({ gaps }) }),
   }
 }

@@ -46,7 +46,7 @@ export function isFailedDrill(outcome: DrillResult['outcome'] | undefined): bool
 export interface DrillResult extends Pick<DrillRun, 'copy' | 'backupId' | 'backupTimeMs' | 'notes' | 'neighbours'> {
   /** Without room for a copy, the data is only read. The outcome is then `read-through`, or the failure `unreadable`. */
   outcome: 'passed' | 'failed' | 'no-room' | 'interrupted' | 'nothing-tested' | 'read-through' | 'unreadable'
-  /** What the judge has seen of a copy that has passed. The drills of 0.5.0 have none. */
+  /** What the judge has seen of a copy that has passed. Absent if only its tasks were judged. */
   proof?: Proof
   /** The services whose `x-backup-check` has succeeded in such a copy. */
   checked: string[]

@@ -1,8 +1,5 @@
 import { asSentence } from '#base/sentence.js'
 
-/** The release that can remove backups on request, and keep them for other times than the default. */
-export const backupControlSince = '0.6.0'
-
 /** A removal is stored with the ids of all its data, so it has to fit into one entry of the log. */
 export const removedBackupsMax = 500
 

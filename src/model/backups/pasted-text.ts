@@ -5,7 +5,7 @@
 
 const variable = String.raw`(?:SKEP_(?:RECOVERY_FILE|REPOSITORY|SWARM_ID|BACKUP_KEY)|RESTIC_(?:PASSWORD|COMPRESSION)|AWS_[A-Z_]+|SSH_(?:PRIVATE_KEY|KNOWN_HOSTS))=`
 const entities: Readonly<Record<string, string>> = { quot: '"', '#34': '"', '#39': "'", lt: '<', gt: '>', amp: '&' }
-/** The form of the passwords that 0.5.0 has generated: 32 bytes in base64url. */
+/** A generated password that may have hyphens: 32 bytes in base64url. */
 const generatedPassword = /^[\w-]{43}$/
 
 const repairs = [unifyLineEnds, decodeEntities, restoreLineBreaks, removeMailMarks, straightenQuotes, restoreDashes]

@@ -58,8 +58,8 @@ export interface LastStackBackup {
   /** A digest of what it has saved besides data. */
   fingerprint: string
   data: SavedGroup[]
-  readOnlyData?: SavedGroup[]
-  images?: SavedImage[]
+  readOnlyData: SavedGroup[]
+  images: SavedImage[]
   /** The sources that their nodes have left out. */
   skipped: SkippedSource[]
   leftOut: LeftOut[]

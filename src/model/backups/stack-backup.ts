@@ -8,8 +8,6 @@ import type { ServiceSpec } from '../service.js'
 import type { StackInputs } from '../stacks/stack-inputs.js'
 import type { Authored } from './twin-swarms.js'
 
-export const stackBackupsSince = '0.5.0'
-
 /** A backup of a stack as a list shows it. */
 export interface StackBackup extends Authored {
   id: string
@@ -23,7 +21,7 @@ export interface StackBackup extends Authored {
   isScheduled: boolean
   /** Set if a part could not be saved, so that the backup has older data of it, or none. */
   isPartial?: boolean
-  /** The first of those parts. The records of 0.5.0 lack them. */
+  /** The first of those parts. Set together with `isPartial`. */
   gaps?: BackupGap[]
 }
 

@@ -3,8 +3,6 @@ import type { Actor } from '../access/actor.js'
 import type { UnaskedPlace } from '../data/volume-copy.js'
 import type { SnapshotState } from './stack-snapshot.js'
 
-export const momentsSince = '0.6.0'
-
 /** A `replaced` moment is what a restore has taken out of use. An `old-copy` has only the volumes that were set aside or removed. */
 export type MomentKind = 'snapshot' | 'replaced' | 'backup' | 'removal' | 'old-copy'
 

@@ -47,7 +47,7 @@ export interface StackRestore extends RestoreOrder {
   /** Why it has failed, or what it waits for. `withFailure` writes both fields, and `failureOfRestore` reads them. */
   error: string
   failure?: Failure
-  /** Set when it is done. The restores of 0.5.0 have none. */
+  /** What the judge has seen. Absent until it is done, and if only its tasks were judged. */
   proof?: Proof
   backupTimeMs: number
   startedAtMs: number

@@ -1,5 +1,4 @@
 import { invalid } from '#base/errors.js'
-import { stackBackupsSince } from '../backups/stack-backup.js'
 import { scheduleOff } from '../data/backup-labels.js'
 import { explainZone, parseSchedule, zoneOf } from '../jobs/cron.js'
 import { declareSetting } from './setting.js'
@@ -38,7 +37,7 @@ function parsePaths(text: string, label: string, parseValue: typeof parseOff): M
   )
 }
 
-const option = { on: 'service', since: stackBackupsSince, isNotInherited: true } as const
+const option = { on: 'service', since: '0.5.0', isNotInherited: true } as const
 const scheduleOption = {
   ...option,
   parse: parseBackupSchedule,

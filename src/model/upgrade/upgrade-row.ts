@@ -6,14 +6,14 @@
  * A converter is pure, and returns a row of today as it is. The release before this one must read its result correctly,
  * because the two share a log during an upgrade.
  */
-import { backupRows } from './backup-rows.js'
+import { backupRowsWith } from './backup-rows.js'
 import type { Converters } from './converter.js'
 import { dataRows } from './data-rows.js'
 import { failureRows } from './failures.js'
 import { stackRows } from './stack-rows.js'
 import { swarmRows } from './swarm-rows.js'
 
-const converters: Converters = { ...swarmRows, ...stackRows, ...dataRows, ...backupRows }
+const converters: Converters = { ...swarmRows, ...stackRows, ...dataRows, ...backupRowsWith(upgradeRow) }
 
 /**
  * `table` is one of the store, `stackDescription` or `catalogRecord` for the records of a repository, or `networkService`

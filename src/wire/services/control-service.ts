@@ -53,13 +53,15 @@ import {
   volumeMoveCodec,
 } from '../encoding/object-codecs.js'
 import { rowCodec, rowsCodec, upgradeRows, upgradingCodec } from '../encoding/row-codec.js'
-import { restoreCodec } from '../encoding/restore-codec.js'
 import { emptyCodec, serverStream, service, unary, type CallerRole, type Handlers } from '../service-table.js'
 import type { BackupDrill } from '#model/backups/backup-drill.js'
 import type { MomentList, StackMoment } from '#model/backups/stack-moment.js'
 import type { ForkPlan, ForkRequest } from '#model/stacks/stack-fork.js'
 import type { StackVerdict } from '#model/stacks/proof.js'
 import type { StopRequest } from '#model/services/stop.js'
+import type { StackRestore } from '#model/backups/stack-restore.js'
+import { withFlags, type RestoreMessage } from '#model/upgrade/restore-flags.js'
+import { upgradeRow } from '#model/upgrade/upgrade-row.js'
 
 export interface RefRequest {
   ref: string
@@ -84,6 +86,12 @@ export interface ListPart<T> {
 
 const managers: readonly CallerRole[] = ['manager']
 const readOnly = { readOnly: true }
+const restoreMessage = codec<RestoreMessage>(skep.v1.StackRestore)
+const restoreCodec: Codec<StackRestore> = {
+  encode: (restore) => restoreMessage.encode(withFlags(restore)),
+  encodeParts: (restore) => restoreMessage.encodeParts(withFlags(restore)),
+  decode: (bytes) => upgradeRow<object>('stackRestore', restoreMessage.decode(bytes)) as StackRestore,
+}
 const sourceCodec = codec<SourceDetails>(skep.v1.SourceDetails)
 const refCodec = codec<RefRequest>(skep.v1.RefRequest)
 const get = <T>(object: Codec<T>) => unary(refCodec, object, managers, readOnly)

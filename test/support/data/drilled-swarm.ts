@@ -175,7 +175,7 @@ export class DrilledSwarm implements AsyncDisposable {
     await store.update((tx) => {
       writeBackupPlace(tx, place, { nowMs, secretId: 'place' })
       const record = nextRecord(tx, { stack: 'shop', schedule: defaultBackupSchedule, included: [] }, nowMs)
-      putRecord(tx, { ...record, last: { ...facts, id, timeMs: nowMs } })
+      putRecord(tx, { ...record, last: { ...facts, readOnlyData: [], images: [], id, timeMs: nowMs } })
     })
   }
 

@@ -142,6 +142,8 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
       pauseMs: 0,
       fingerprint: '',
       data: [group],
+      readOnlyData: [],
+      images: [],
       skipped: [],
       leftOut: [],
       heldIds: [],

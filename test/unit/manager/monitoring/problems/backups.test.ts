@@ -120,7 +120,8 @@ describe('the state of backups', () => {
       const data = [{ snapshotId: 'd', timeMs, nodeId: 'n1', nodeName: 'n1', sources, users: [] }]
       const rest = { revision: 1, bytes: 2, pauseMs: 0, fingerprint: '', skipped: [], leftOut: [], heldIds: [] }
       await manager.store.update((tx) => {
-        const row = { id, schedule, last: { id: 'b', timeMs, data, ...rest, ...more }, requested: 0, served: 0 }
+        const last = { id: 'b', timeMs, data, readOnlyData: [], images: [], ...rest, ...more }
+        const row = { id, schedule, last, requested: 0, served: 0 }
         const old = tx.get('stackBackup', id)
         if (old) tx.update('stackBackup', { ...old, ...row })
         else tx.create('stackBackup', row)

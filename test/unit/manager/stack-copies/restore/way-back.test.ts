@@ -4,7 +4,7 @@ import { shortId } from '#base/short-id.js'
 import { suggestCopies } from '#manager/data/rules/promotion-hint.js'
 import { stuckRestoreFaults } from '#manager/monitoring/problems/restore-faults.js'
 import { updateStackRow } from '#manager/stacks/rules/stack-row.js'
-import type { BackupRecord, ScheduleState } from '#model/data/backup-record.js'
+import type { ScheduleState } from '#model/data/backup-record.js'
 import { questions } from '#model/questions/questions.js'
 import { followAdvice } from '#test/support/advice.js'
 import { inJson } from '../../../../support/cluster/asked-nodes.js'
@@ -12,7 +12,14 @@ import { deployTwice, planRollback, rollBackUpTo } from './rollback-steps.js'
 import { runCommand } from './run-command.js'
 import { admin, specOf, World } from './world.js'
 
-const schedule = { settings: { schedule: '@daily', repository: '/r' }, error: '' } as ScheduleState
+const schedule = {
+  settings: { schedule: '@daily', repository: '/r' },
+  endedMs: 0,
+  goodMs: 0,
+  tookMs: 0,
+  tries: 0,
+  error: '',
+} as ScheduleState
 const yes = { add: ['--yes'] }
 const terminalOf = (world: World) => (words: string[]) => runCommand(world, words.join(' '))
 const refusalOf = (work: Promise<unknown>): Promise<string> => work.then(() => assert.fail('it went on'), messageOf)
@@ -31,9 +38,16 @@ async function backUp(world: World): Promise<string> {
     const lists = { readOnlyData: [], images: [], skipped: [], leftOut: [], heldIds: [] }
     const last = { id, timeMs, revision: 1, bytes: 1, pauseMs: 0, fingerprint: '', data, ...lists }
     tx.create('stackBackup', { id: 'shop', schedule, last, requested: 0, served: 0 })
-    for (const { id: location, nodeId } of tx.list('volumeLocation'))
+    for (const { id: location, volume, nodeId, nodeName } of tx.list('volumeLocation'))
       if (!tx.get('volumeBackup', location))
-        tx.create('volumeBackup', { id: location, nodeId, last: { repository: '/r', timeMs } } as BackupRecord)
+        tx.create('volumeBackup', {
+          id: location,
+          volume,
+          nodeId,
+          nodeName,
+          problem: '',
+          last: { repository: '/r', secret: '', series: '', id, timeMs },
+        })
   })
   return shortId(id)
 }
@@ -147,14 +161,10 @@ describe('the advice of a way back', () => {
     const shop = (version: number) => [specOf('shop_db', `db:${version}`, ['shop_data'])]
     await using world = await deployTwice(shop(1), shop(2))
     const home = world.nodeOf('shop_db')
-    await world.setDown(home)
-    assert.match(await refusalOf(planRollback(world)), /Bring it back, or choose a backup from "skep restore shop"/)
-    await world.setDown(home, false)
-    await world.manager.pass(15_000, 2_500)
     await backUp(world)
     await world.setDown(home)
     const ofCopy = await refusalOf(world.plan({ stack: 'old', moment: { id: 'before-2', planId: '' } }))
-    assert.doesNotMatch(ofCopy, /--at/)
+    assert.match(ofCopy, /Bring it back, or choose a backup from "skep restore shop"$/)
     await followAdvice(terminalOf(world), await refusalOf(planRollback(world)), 'stack-moment.ts: restore --at', yes)
     assert.equal(readDatabase(world), 'tuesday')
   })
