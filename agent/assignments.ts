@@ -1,6 +1,5 @@
 import type { Config, Secret } from '#model/secret.js'
 import type { Task } from '#model/task.js'
-import { upgradeRow } from '#model/upgrade/upgrade-row.js'
 import type { VolumeAssignment } from '#model/volume.js'
 import type { AssignmentsMessage } from '#wire/services/dispatcher-service.js'
 
@@ -71,9 +70,9 @@ function join(parts: readonly AssignmentsMessage[]): Assignments {
         if (config) joined.removedConfigs.push(config.id)
         if (volume) joined.removedVolumes.push(volume.id)
       } else {
-        if (task) joined.tasks.push(upgradeRow('task', task))
-        if (secret) joined.secrets.push(upgradeRow('secret', secret))
-        if (config) joined.configs.push(upgradeRow('config', config))
+        if (task) joined.tasks.push(task)
+        if (secret) joined.secrets.push(secret)
+        if (config) joined.configs.push(config)
         if (volume) joined.volumes.push(volume)
       }
     }

@@ -43,6 +43,7 @@ export class TaskDb {
     await Promise.all([this.tasks.delete(taskId), this.statuses.delete(taskId)])
   }
 
+  /** The release before this one may have stored the task, also after the data directory was converted. */
   private withStatus(task: Task): Task {
     const status = this.statuses.get(task.id)
     return upgradeRow('task', status === undefined ? task : { ...task, status })

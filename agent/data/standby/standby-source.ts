@@ -117,7 +117,7 @@ export class StandbySource {
     const { standbyId = '', roundId = '', volume = '' } = momentRequest(call.request, 'request')
     const offer = this.offers.get(standbyId)
     const wanted = wantedCopy(call.request, 'request')
-    if (offer?.roundId !== roundId || wanted.version !== offer.moment.version)
+    if (offer?.roundId !== roundId || (wanted.version !== undefined && wanted.version !== offer.moment.version))
       throw unavailable('the primary no longer has the moment of this copy')
     if (offer.targetId !== call.nodeId || !offer.volumes.some(({ name }) => name === volume))
       throw new StatusError('forbidden', 'the volume was not offered to this node')

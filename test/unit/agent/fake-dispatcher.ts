@@ -1,7 +1,7 @@
 import { anySignal } from '#base/abort.js'
 import { notFound, unavailable, StatusError } from '#base/errors.js'
 import { Queue } from '#base/queue.js'
-import { currentRelease, isAtLeast } from '#model/release.js'
+import { currentRelease } from '#model/release.js'
 import type { Node } from '#model/node.js'
 import {
   dispatcherService,
@@ -35,7 +35,6 @@ export class FakeDispatcher {
   heartbeatFailure: Error | undefined
   hang = false
   isBusy = false
-  /** A manager before 0.5.0 does not name its release. */
   release = currentRelease
   descriptions: UpdateDescriptionRequest[] = []
   descriptionFailure: Error | undefined
@@ -64,7 +63,7 @@ export class FakeDispatcher {
           node: nodeObject(),
           cleanup: false,
           descriptionVersion: 1,
-          ...(isAtLeast(this.release, '0.5.0') && { release: this.release }),
+          release: this.release,
         })
         return queue
       },

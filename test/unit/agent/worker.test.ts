@@ -114,6 +114,14 @@ describe('the worker', () => {
     assert.deepEqual(await show(9), ['complete', 8])
   })
 
+  it('reads the private ports of a task that 0.6.0 has stored', async () => {
+    const ports = [{ targetPort: 80, publishedPort: 5432 }]
+    const endpoint = { virtualIps: [], ports: [], whole: { ports } }
+    await kv.bucket('tasks').put('t', { ...taskOf('t'), endpoint })
+    const db = new TaskDb(kv)
+    for (const task of [db.get('t'), ...db.list()]) assert.deepEqual(task?.endpoint, { virtualIps: [], ports })
+  })
+
   it('reports a failure as data', async () => {
     const failure = { kind: 'unhealthy', output: 'no schema' } as const
     executor.prepareController = (one) => (one.scripts.start = [new TaskError(failure)])
