@@ -1,4 +1,4 @@
-/* The one judge of whether a stack works: its tasks have lasted, and its sites answer. Only this file makes a `Proof`. */
+/* The one judge of whether a stack works: its tasks have lasted, and its sites answer. Only this file makes a new `Proof`. */
 import { delay } from '#base/clock.js'
 import { notFound } from '#base/errors.js'
 import { withoutOutput, type Failure } from '#model/monitoring/failure.js'

@@ -1,8 +1,5 @@
 import type { Meta } from '../object.js'
 
-/** Managers of earlier releases would lose a channel's stacks, and do not know the table of reports. */
-export const deploymentReportsFeature = { since: '0.5.0', name: 'sending deployments to an alert channel' }
-
 /**
  * - `completed`: its services run.
  * - `unchanged`: a followed commit was built, and the services were like that already.

@@ -41,5 +41,3 @@ export interface OpenPort {
   /** It refuses connections until its service has a task again. */
   HasNoTask?: boolean
 }
-
-export const openPortsSince = '0.5.0'

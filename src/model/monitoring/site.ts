@@ -1,8 +1,5 @@
 import { complete, count, flag, maybe, oneOf, text } from '../schema/json-check.js'
 
-/** The first release whose daemons ask sites, and answer `GET /skep/v1/sites` and `GET /skep/v1/status`. */
-export const sitesSince = '0.5.0'
-
 /**
  * - `answers`: a request got a status below 500, or a port that is not known to speak HTTP accepted a connection.
  * - `fails`: visitors get an error, or nothing. Only this state is a problem.

@@ -3,9 +3,6 @@ import type { Site, SiteCause, SiteState } from '../monitoring/site.js'
 import type { Failure } from '../monitoring/failure.js'
 import { failureField, type FailureJson } from '../monitoring/failure-json.js'
 
-/** The first release whose leaders ask the sites before a verdict. */
-export const proofsSince = '0.6.0'
-
 /** The name of a stack, or a service that is in none. */
 export type Judged = string | { serviceId: string }
 
@@ -38,7 +35,7 @@ export interface Findings {
 
 declare const proven: unique symbol
 
-/** The findings on a stack that works. Only `manager/stacks/judge.ts` makes one, and every record of a success needs it. */
+/** The findings on a stack that works. Only `manager/stacks/judge.ts` makes a new one, and every record of a success needs it. */
 export type Proof = Findings & { readonly [proven]: true }
 
 /** Whether a stack works at this moment. */

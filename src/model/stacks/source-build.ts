@@ -1,7 +1,5 @@
 /** The builds of a followed stack. The store lists them, and the manager that ran one keeps its log. */
 
-export const buildLogsSince = '0.5.0'
-
 /** One attempt to build a commit and to apply it. The verdict on its tasks belongs to its revision. */
 export interface SourceBuild {
   id: string

@@ -1,8 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { describeActor, type Actor } from '../access/actor.js'
 
-export const holdsSince = '0.4.0'
-
 const reasonLengthMax = 200
 
 /** While a stack is held, only admins can deploy it. Rollbacks, restarts and scaling go on. */

@@ -1,6 +1,3 @@
-/** The release from which the managers remember the inputs of a stack. */
-export const inputsSince = '0.6.0'
-
 /** The most that a stack remembers of one deployment, measured as JSON. */
 export const inputsBytesMax = 64 * 1024
 

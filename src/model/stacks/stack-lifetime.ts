@@ -3,8 +3,6 @@ import { shortDuration } from '#base/human-duration.js'
 import { parseDurationMs } from '#base/values.js'
 import { respellDuration } from '../settings/spelling.js'
 
-export const lifetimesSince = '0.4.0'
-
 export const lifetimeMinMs = 60_000
 const dayMs = 24 * 3_600_000
 const lifetimeMaxMs = 3_650 * dayMs

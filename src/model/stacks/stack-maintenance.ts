@@ -2,8 +2,6 @@ import { invalid } from '#base/errors.js'
 import { describeActor, type Actor } from '../access/actor.js'
 import { parseClientSubnet } from '../http/http-route.js'
 
-export const maintenanceSince = '0.5.0'
-
 /** HAProxy keeps a page in one buffer, and each connection pays for larger buffers. */
 export const pageBytesMax = 32 * 1024
 export const retryAfterDefaultSeconds = 300
@@ -63,7 +61,7 @@ export interface MaintenanceResultJson {
 
 export interface MissingNodeJson {
   NodeName: string
-  /** `outdated`: its release has no maintenance pages. `no-proxy`: its proxy does not run. */
+  /** `no-proxy`: its proxy does not run. */
   Cause: 'down' | 'no-proxy' | 'unconfirmed'
 }
 

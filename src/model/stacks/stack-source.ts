@@ -4,9 +4,6 @@ import type { SourceBuild } from './source-build.js'
 import { encodeRunningCommit, type RunningCommit, type RunningCommitJson } from './running-commit.js'
 import type { StoredRevision } from './stack-record.js'
 
-export const sourcesSince = '0.4.0'
-export const namedSubmodulesSince = '0.5.0'
-
 /** On a service that following has built: the digest of all that went into its image. */
 export const buildInputsLabel = 'skep.build-inputs'
 
