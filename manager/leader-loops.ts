@@ -16,7 +16,6 @@ import type { ReleasedAddresses } from './allocator/released-addresses.js'
 import { recoveryLoop } from './stack-copies/recovery/recovery-loop.js'
 import { stackRestoreLoop } from './stack-copies/restore/loop.js'
 import { expiryLoop } from './changes/expiry-loop.js'
-import { pendingPortsLoop } from './changes/pending-ports-loop.js'
 import { imageFollowLoop } from './changes/images/follow-loop.js'
 import { undoLoop } from './changes/undo-loop.js'
 import { RepositoryTurns } from './data/rules/repository-turns.js'
@@ -216,7 +215,6 @@ export function leaderLoops({
     stackRestoreLoop({ ...asking, images: dispatcher.images, openCatalog: deps.openCatalog }),
     expiryLoop({ ...asking, images: dispatcher.images }),
     ...(deps.openCatalog ? [drillLoop({ ...asking, openCatalog: deps.openCatalog })] : []),
-    pendingPortsLoop(orchestration),
     problems,
     ...(alertSender ? [alertLoop({ ...alerts, alertSender, alertHoldMs })] : []),
   ]

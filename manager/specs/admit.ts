@@ -24,13 +24,7 @@ import { hostnameWarnings } from './hostnames.js'
 import { routeFormChecks, routeSecretChecks, routeWarnings } from './http-routes.js'
 import { networkChecks, withNetworkIds } from './networks.js'
 import { olderSecretWarnings } from './older-secrets.js'
-import {
-  checkPendingPorts,
-  lostRestrictions,
-  portChangeWarnings,
-  withoutPortLabels,
-  withPrivatePorts,
-} from './private-ports.js'
+import { lostRestrictions, portChangeWarnings, withoutPortLabel, withPrivatePorts } from './private-ports.js'
 import { routeConflictChecks } from './route-conflicts.js'
 import { checkScheduleLabels, checkScheduleRemoval } from './schedule.js'
 import {
@@ -51,7 +45,6 @@ import { checkSealedNetworks } from './sealed.js'
 const formChecks: readonly FormCheck[] = [
   ...serviceChecks,
   settingFaults,
-  checkPendingPorts,
   ...routeFormChecks,
   checkAutoscale,
   checkCanary,
@@ -112,7 +105,7 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
   const context = { tx, ...rest }
   const old = rest.present?.spec
   checkNetworkPrefixes(tx, actor, given)
-  const whole = owner ? withoutPortLabels(given) : withPrivatePorts(given, rest.isRollback ? undefined : old)
+  const whole = owner ? withoutPortLabel(given) : withPrivatePorts(given, rest.isRollback ? undefined : old)
   const asked = withNetworkIds(tx, whole)
   // A derived job has nothing that its service lacks, except labels that only skep may set.
   const checked = owner ? { ...owner.spec, task: withoutSchedules(owner.spec.task) } : asked
@@ -154,9 +147,8 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
   const asChecked = { ...spec, labels: { ...asked.labels, ...spec.labels } }
   const said = old ? lastingWarnings(tx.base, old, rights) : []
   const ofSecrets = old && rest.isRollback ? olderSecretWarnings(tx, old, spec) : []
-  const before = old && withPrivatePorts(old)
   const losses = [
-    ...(before ? [...lostSettings(before, spec, isFromFile), ...lostRestrictions(before, spec)] : []),
+    ...(old ? [...lostSettings(old, spec, isFromFile), ...lostRestrictions(old, spec)] : []),
     ...gained,
     ...ofSecrets,
   ]
@@ -165,7 +157,7 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
     losses,
     warnings: [
       ...losses,
-      ...(before ? portChangeWarnings(before, given, spec) : []),
+      ...(old ? portChangeWarnings(old, given, spec) : []),
       ...closedPortWarnings(tx, spec),
       ...(isUnchanged ? [] : withheld),
       ...(isFromFile ? doubled : []),
@@ -203,7 +195,7 @@ export function isWellFormed(spec: ServiceSpec): boolean {
 /** Why the spec that a service has would not be admitted today. */
 export function faultsOf(tx: ReadTx, present: Service, nowMs: number): string[] {
   const context = { tx, nowMs, id: present.id, present, isRollback: false }
-  return checks.flatMap((check) => messagesOf(check(withPrivatePorts(present.spec), context)))
+  return checks.flatMap((check) => messagesOf(check(present.spec, context)))
 }
 
 function messagesOf(faults: Iterable<StatusError>): string[] {

@@ -1,53 +1,40 @@
 import { listSome } from '#base/list-some.js'
-import { withoutStandIns, withProxyLabels } from '#model/networks/pending-ports.js'
 import { boundAddressOf, splitByWidth } from '#model/networks/port-access.js'
 import {
   formatPrivatePorts,
   isPrivate,
   matchPrivatePorts,
   parsePrivatePorts,
-  pendingPortsLabel,
   portsInLabel,
   privatePortsLabel,
   type PrivatePort,
 } from '#model/networks/private-port-label.js'
 import { EndpointMode, type PortConfig, type ServiceSpec } from '#model/service.js'
-import { once, type FormCheck } from './check.js'
 import { namePorts } from './rules/closed-ports.js'
 
 /*
  * A stored spec has its private ports among its ports, each with its `access`, and `privatePortsLabel` lists them. Clients
- * send them in the form of `toPendingForm`, which is also how they were stored while a manager had 0.4.0.
+ * send the ports without `access`, and the label.
  */
 
 const portsOf = (spec: ServiceSpec | undefined): PortConfig[] => spec?.endpoint?.ports ?? []
 
-const hasPortLabel = ({ labels }: ServiceSpec): boolean => privatePortsLabel in labels || pendingPortsLabel in labels
+const hasPortLabel = ({ labels }: ServiceSpec): boolean => privatePortsLabel in labels
 
 /**
  * The spec in the usual form. `old` is the spec that a client changes. Its private ports stay private if the client sends
- * neither label: older clients and Docker's drop the addresses of a Compose file.
+ * no label: Docker's drops the addresses of a Compose file.
  */
 export function withPrivatePorts(spec: ServiceSpec, old?: ServiceSpec): ServiceSpec {
-  const before = old ? portsOf(withPrivatePorts(old)).filter(isPrivate) : []
+  const before = portsOf(old).filter(isPrivate)
   if (!hasPortLabel(spec) && before.length === 0 && !portsOf(spec).some(isPrivate)) return spec
-  const {
-    [privatePortsLabel]: listed = '',
-    [pendingPortsLabel]: waiting = '',
-    ...labels
-  } = withProxyLabels(spec.labels)
-  const [entries, pending] = [
-    portsInLabel(spec.labels, privatePortsLabel),
-    portsInLabel(spec.labels, pendingPortsLabel),
-  ]
+  const { [privatePortsLabel]: listed = '', ...labels } = spec.labels
+  const entries = portsInLabel(spec.labels, privatePortsLabel)
   // The checks refuse a wrong value.
-  if ((entries.length === 0 && /[^\s,]/.test(listed)) || (pending.length === 0 && /[^\s,]/.test(waiting))) return spec
-  const { matched, unmatched, others } = matchPrivatePorts(
-    withoutStandIns(portsOf(spec), pending),
-    hasPortLabel(spec) ? entries : before,
-  )
+  if (entries.length === 0 && /[^\s,]/.test(listed)) return spec
+  const { matched, unmatched, others } = matchPrivatePorts(portsOf(spec), hasPortLabel(spec) ? entries : before)
   const open = others.filter((port) => !isPrivate(port))
-  const text = formatPrivatePorts([...matched, ...others.filter(isPrivate), ...pending])
+  const text = formatPrivatePorts([...matched, ...others.filter(isPrivate)])
   const restricted = parsePrivatePorts(text, privatePortsLabel)
   // An entry ends with its port. If that has only got another number, the entry stays, and the checks refuse the spec.
   const [known, wasOpen] = [
@@ -75,14 +62,10 @@ function withPorts(spec: ServiceSpec, ports: PortConfig[], labels: ServiceSpec['
 }
 
 /** A job that skep derives from a service has none of its ports. */
-export function withoutPortLabels(spec: ServiceSpec): ServiceSpec {
-  const { [privatePortsLabel]: _listed, [pendingPortsLabel]: _waiting, ...labels } = spec.labels
+export function withoutPortLabel(spec: ServiceSpec): ServiceSpec {
+  const { [privatePortsLabel]: _listed, ...labels } = spec.labels
   return hasPortLabel(spec) ? { ...spec, labels } : spec
 }
-
-export const checkPendingPorts: FormCheck = once(({ labels }) =>
-  parsePrivatePorts(labels[pendingPortsLabel] ?? '', pendingPortsLabel),
-)
 
 /** Those of `ports` that have the numbers of one of `others`. */
 function counterparts<Port extends PortConfig>(ports: readonly Port[], others: readonly PortConfig[]): Port[] {

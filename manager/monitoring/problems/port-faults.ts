@@ -2,7 +2,7 @@ import { listSome } from '#base/list-some.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import { splitByWidth } from '#model/networks/port-access.js'
-import { isPrivate, pendingPortsLabel, privatePortsLabel } from '#model/networks/private-port-label.js'
+import { isPrivate, privatePortsLabel } from '#model/networks/private-port-label.js'
 import { nodeName } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
@@ -15,7 +15,7 @@ type Closed = Pick<Fault, 'message' | 'remedy'> & { kind: string }
 export function privatePortFaults(tx: ReadTx): Fault[] {
   return tx
     .list('service')
-    .filter(({ spec }) => (privatePortsLabel in spec.labels || pendingPortsLabel in spec.labels) && !isHelperJob(spec))
+    .filter(({ spec }) => privatePortsLabel in spec.labels && !isHelperJob(spec))
     .flatMap((service) =>
       [...findClosedPorts(tx, service.spec), ...findUnbound(tx, service)].map(
         ({ kind: key, ...texts }): Fault => ({

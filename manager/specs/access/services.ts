@@ -13,7 +13,7 @@ import { joinedTaskNeeds } from './joined-tasks.js'
 import { imageAccess, isGranted, ownerOfTask, seesNetwork } from './owners.js'
 import { hasStackPrefix } from './references.js'
 import { checkNeeds, contextOfWrite, deployerRights } from './refusal.js'
-import { portRule, serviceRule, taskRule } from './service-rules.js'
+import { serviceRule, taskRule } from './service-rules.js'
 import { listAncestors } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -44,13 +44,6 @@ function listImageOwners(tx: ReadTx, actor: Actor, stack: string): string[] {
   if (!rights) return [stack]
   const isReadable = (one: string): boolean => coversStack(rights, one) || isGranted(tx, [stack], 'fork', one)
   return [stack, ...listAncestors(tx, stack).filter(isReadable)]
-}
-
-/** Throws `forbidden` if a deployer has written the service, and its stack lacks the grant for a private port of `spec`. */
-export function checkPortGrants(tx: ReadTx, { confinement }: Service, { name, endpoint }: ServiceSpec): void {
-  if (!confinement) return
-  const context = { tx, stack: confinement.stack, name }
-  checkNeeds(context, 'service', endpoint?.ports.flatMap((port) => (port.access ? portRule(port, context) : [])) ?? [])
 }
 
 /** Ports that Docker chose before a migration count as chosen by the swarm, as long as they and their label stay. */

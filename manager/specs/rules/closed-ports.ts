@@ -1,13 +1,13 @@
 import { listSome } from '#base/list-some.js'
 import { boundAddressOf, isLoopback, portName, splitByWidth } from '#model/networks/port-access.js'
-import { isPrivate, pendingPortsLabel, portsInLabel } from '#model/networks/private-port-label.js'
+import { isPrivate, matchPrivatePorts, portsInLabel, privatePortsLabel } from '#model/networks/private-port-label.js'
 import { hostAddressesMax, type Node } from '#model/node.js'
 import type { PortConfig, ServiceSpec } from '#model/service.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** Why private ports of a service are closed where the user expects them. */
 export interface ClosedPorts {
-  kind: 'pending' | 'no-address'
+  kind: 'unpublished' | 'no-address'
   message: string
   remedy: string
 }
@@ -20,10 +20,10 @@ export function namePorts(ports: readonly PortConfig[]): string {
 
 /** `spec` is as it is stored. */
 export function findClosedPorts(tx: ReadTx, { name, labels, endpoint }: ServiceSpec): ClosedPorts[] {
-  const pending = splitByWidth(portsInLabel(labels, pendingPortsLabel)).narrow
-  if (pending.length > 0) {
-    const remedy = 'Deploy or update the service again, which opens the port or says why it cannot.'
-    return [{ kind: 'pending', message: `The private port ${namePorts(pending)} of ${name} is closed.`, remedy }]
+  const { unmatched } = matchPrivatePorts(endpoint?.ports ?? [], portsInLabel(labels, privatePortsLabel))
+  if (unmatched.length > 0) {
+    const message = `The private port ${namePorts(unmatched)} of ${name} is closed, because it is not among the service's ports.`
+    return [{ kind: 'unpublished', message, remedy: 'Deploy the service again, or publish the port.' }]
   }
   const ports = splitByWidth(endpoint?.ports.filter(isPrivate) ?? []).narrow
   if (ports.length === 0) return []

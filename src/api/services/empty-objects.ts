@@ -2,6 +2,7 @@ import type { ServiceSpec as ServiceSpecJson } from '#model/engine-api/swarm.js'
 import type { Check } from '#model/schema/json-check.js'
 import { serviceSpec, type ServiceSpec } from '#model/service.js'
 import { respellSpec } from '#model/settings/settings.js'
+import { withoutPendingPorts } from '#model/upgrade/pending-ports.js'
 import { encodeTaskSpec, isOfStack } from '../tasks/encode-spec.js'
 import { withSilentFields } from './silent-fields.js'
 
@@ -13,7 +14,7 @@ import { withSilentFields } from './silent-fields.js'
 
 /** Reads a spec with its settings in their stored spelling, and notes which empty objects the client has sent. */
 export const decodeServiceSpec: Check<ServiceSpec> = (value, path) => {
-  const spec = respellSpec(serviceSpec.fromJson(value, path))
+  const spec = respellSpec(withoutPendingPorts(serviceSpec.fromJson(value, path)))
   // Docker's client and skep send different empty objects for one file, and must get the same spec.
   if (isOfStack(spec.labels)) return withSilentFields(spec, value)
   const { ContainerSpec: container, Resources: sent } = (value as ServiceSpecJson | null)?.TaskTemplate ?? {}

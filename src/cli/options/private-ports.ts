@@ -1,16 +1,15 @@
+import { invalid } from '#base/errors.js'
 import type { EndpointPortConfig, PublishedPortJson, ServiceSpec } from '#model/engine-api/swarm.js'
-import { toPendingForm, withoutStandIns } from '#model/networks/pending-ports.js'
-import { accessOfJson, publishedPortToJson, splitByWidth } from '#model/networks/port-access.js'
+import { accessOfJson, portName, publishedPortToJson, splitByWidth } from '#model/networks/port-access.js'
 import {
   formatPrivatePorts,
+  isPrivate,
+  mappingOf,
   matchPrivatePorts,
   parsePrivatePorts,
-  pendingPortsLabel,
   portsInLabel,
   privatePortsLabel,
-  privatePortsSince,
 } from '#model/networks/private-port-label.js'
-import { isAtLeast } from '#model/release.js'
 import type { PortConfig } from '#model/service.js'
 import type { Context } from '../context.js'
 
@@ -28,61 +27,49 @@ function toPort(port: PublishedPortJson): PortConfig {
 
 /** All ports of a spec, the private ones with their addresses and subnets. */
 export function portsOfSpec({ Labels: labels, EndpointSpec: endpoint }: ServiceSpec): PublishedPortJson[] {
-  const [entries, pending] = [portsInLabel(labels, privatePortsLabel), portsInLabel(labels, pendingPortsLabel)]
-  if (entries.length + pending.length === 0) return endpoint?.Ports ?? []
-  const { matched, others } = matchPrivatePorts(withoutStandIns((endpoint?.Ports ?? []).map(toPort), pending), entries)
-  return [...others, ...matched, ...pending].map(publishedPortToJson)
+  const entries = portsInLabel(labels, privatePortsLabel)
+  if (entries.length === 0) return endpoint?.Ports ?? []
+  const { matched, others } = matchPrivatePorts((endpoint?.Ports ?? []).map(toPort), entries)
+  return [...others, ...matched].map(publishedPortToJson)
 }
 
 /**
- * The public ports, which go into a spec, and the label for the private ones. A port that a user's `privatePortsLabel`
- * restricts is private too, and `labels` then lose that entry. Throws `invalid` if that label is wrong.
+ * The ports as a spec has them, and the labels with the addresses and subnets of the private ones. A port that a user's
+ * `privatePortsLabel` restricts is private too. Throws `invalid` if that label is wrong, or a port is both public and private.
  */
 export function splitPorts(
-  ports: readonly PublishedPortJson[],
-  given: Record<string, string> = {},
-): { open: EndpointPortConfig[]; labels: Record<string, string> } {
-  const { [privatePortsLabel]: listed, ...labels } = given
-  if (listed === undefined && !ports.some(({ Skep }) => Skep)) return { open: [...ports], labels }
+  given: readonly PublishedPortJson[],
+  labels: Record<string, string> = {},
+): { ports: EndpointPortConfig[]; labels: Record<string, string> } {
+  const listed = labels[privatePortsLabel]
+  if (listed === undefined && !given.some(({ Skep }) => Skep)) return { ports: [...given], labels }
   const { matched, unmatched, others } = matchPrivatePorts(
-    ports.map(toPort),
+    given.map(toPort),
     parsePrivatePorts(listed ?? '', privatePortsLabel),
   )
-  const pending = toPendingForm([...matched, ...others], labels)
+  const [open, restricted] = [others.filter((port) => !isPrivate(port)), [...matched, ...others.filter(isPrivate)]]
+  // The label would restrict both.
+  const mappings = new Set(open.filter(({ publishedPort }) => publishedPort !== 0).map(mappingOf))
+  const doubled = restricted.find((port) => mappings.has(mappingOf(port)))
+  if (doubled)
+    throw invalid(`the private port ${portName(doubled)} is also published to everybody: remove one of the two`)
   return {
-    open: pending.open.map(publishedPortToJson),
-    labels: {
-      ...pending.labels,
-      // The managers refuse these.
-      ...(unmatched.length > 0 && { [privatePortsLabel]: formatPrivatePorts(unmatched) }),
-    },
+    ports: [...open, ...restricted.map(({ access: _, ...port }) => port)].map(publishedPortToJson),
+    // The managers refuse an entry without its port.
+    labels: { ...labels, [privatePortsLabel]: formatPrivatePorts([...restricted, ...unmatched]) },
   }
 }
 
-/** Without either label, the managers would keep the ports private that `present` restricts. */
+/** Without the label, the managers would keep the ports private that `present` restricts. */
 export function confirmPublicPorts(spec: ServiceSpec, present: ServiceSpec): void {
-  if (portsOfSpec(present).some(({ Skep }) => Skep)) spec.Labels = { [pendingPortsLabel]: '', ...spec.Labels }
+  if (portsOfSpec(present).some(({ Skep }) => Skep)) spec.Labels = { [privatePortsLabel]: '', ...spec.Labels }
 }
 
-/** A leader of an older release stores private ports without a word, and Docker never opens them. */
-export async function warnOfPendingPorts({ api, stderr }: Context, specs: readonly ServiceSpec[]): Promise<void> {
-  const waiting = specs.filter(({ Labels: labels }) => labels?.[pendingPortsLabel])
-  if (waiting.length === 0) return
-  const { Version: release = '', Platform: platform } = await api.system.version()
-  // Not every user may see the nodes.
-  const managers = await api.nodes.list({ role: ['manager'] }).catch(() => [])
-  const leading = managers.find(({ ManagerStatus: status }) => status?.Leader)?.Description?.Engine?.EngineVersion
-  if (platform?.Name === 'skep' && isAtLeast(leading ?? release, privatePortsSince)) return
-  for (const { Name: name = 'the service', Labels: labels } of waiting) {
-    const { wide, narrow } = splitByWidth(portsInLabel(labels, pendingPortsLabel))
-    const upgraded = `all managers run skep ${privatePortsSince}`
-    if (narrow.length > 0)
-      stderr.write(
-        `WARNING: The private port ${formatPrivatePorts(narrow)} of ${name} is closed. It opens once ${upgraded}\n`,
-      )
-    if (wide.length > 0)
-      stderr.write(
-        `WARNING: Port ${formatPrivatePorts(wide)} of ${name} is open over IPv4 and IPv6 alike, until ${upgraded}\n`,
-      )
-  }
+/** Throws `invalid` if the daemon is Docker's, which ignores the label and would open a private port to everybody. */
+export async function checkKeepsPortsPrivate({ api }: Context, spec: ServiceSpec): Promise<void> {
+  const { narrow } = splitByWidth(portsInLabel(spec.Labels, privatePortsLabel))
+  if (narrow.length > 0 && (await api.system.version()).Platform?.Name !== 'skep')
+    throw invalid(
+      `Docker would open the private port ${formatPrivatePorts(narrow)} to everybody: only skep keeps it private`,
+    )
 }

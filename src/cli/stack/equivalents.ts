@@ -1,5 +1,6 @@
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { chosenPortsLabel, ignoreKeysLabel } from '#model/hosts/migration.js'
+import { portsInLabel, privatePortsLabel } from '#model/networks/private-port-label.js'
 
 /**
  * Docker's clients sort some lists of a file, and write `restart: always` out. A service that one of them has made keeps
@@ -32,7 +33,12 @@ export function keepEquivalents(spec: ServiceSpec, present: ServiceSpec): void {
 function keepChosenPorts(spec: ServiceSpec, present: ServiceSpec): void {
   const label = present.Labels?.[chosenPortsLabel]
   if (label === undefined) return
-  const ports = spec.EndpointSpec?.Ports?.filter(({ PublishMode }) => PublishMode !== 'host') ?? []
+  // The label of a private port has its numbers too.
+  const restricted = portsInLabel(spec.Labels, privatePortsLabel).filter(({ publishedPort }) => publishedPort === 0)
+  const ports = (spec.EndpointSpec?.Ports ?? []).filter(
+    ({ PublishMode, TargetPort }) =>
+      PublishMode !== 'host' && !restricted.some(({ targetPort }) => targetPort === TargetPort),
+  )
   for (const { PublishedPort: chosen = 0, TargetPort: target, Protocol: protocol = 'tcp' } of present.EndpointSpec
     ?.Ports ?? []) {
     const alike = ports.filter(({ Protocol = 'tcp' }) => Protocol === protocol)

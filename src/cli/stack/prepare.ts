@@ -6,7 +6,7 @@ import { shortName } from '#model/stacks/stack.js'
 import type { Context } from '../context.js'
 import { StackBuilds, type BuildOptions } from './builds.js'
 import { withImageNames } from './built-images.js'
-import { confirmPublicPorts, warnOfPendingPorts } from '../options/private-ports.js'
+import { confirmPublicPorts } from '../options/private-ports.js'
 import { applyComposeMeaning } from './compose-rule/meaning.js'
 import { allowEmptyData, withoutRefusals } from './compose-rule/refusals.js'
 import { withEmptyEntrypoints } from './defaults.js'
@@ -149,7 +149,6 @@ export async function prepareStack(
   for (const warning of labelImplicitVolumes(stack, file, targets, options.hasDefaults ?? false))
     context.stderr.write(`warning: ${warning}\n`)
   for (const target of targets) keepUnwritten(context, target)
-  await warnOfPendingPorts(context, specs)
   const unnamed = new Set(
     Object.entries(written.services).flatMap(([key, { image }]) => (image === undefined ? scopedName(stack, key) : [])),
   )

@@ -39,7 +39,7 @@ export function serviceSpec(key: string, service: Service, scope: ServiceScope):
     ({ depends_on: others }) => others?.[key]?.condition === 'service_completed_successfully',
   )
   const deploy = deploySettings(key, service, runsToEnd)
-  const { open: ports, labels } = splitPorts((service.ports ?? []).flatMap(endpointPorts), {
+  const { ports, labels } = splitPorts((service.ports ?? []).flatMap(endpointPorts), {
     ...withSettingKeys('service', deploy.labels, service),
     ...portLabels(service),
   })

@@ -5,19 +5,13 @@ import { addressPrefix, allowSuffix, portAccessOf } from './port-access.js'
 import { parsePublish, portRange } from './publication.js'
 
 /*
- * Two labels list private ports, separated by commas. The published port 0 is one that the swarm chooses.
+ * A label lists private ports, separated by commas. The published port 0 is one that the swarm chooses.
  *
  *     127.0.0.1:5432:5432, 9000-9002:9000-9002/udp mode=host allow=10.0.0.0/8 allow=fd00::/8
  */
 
 /** Restricts ports of the spec. Docker's clients keep it, and know nothing of addresses. */
 export const privatePortsLabel = 'skep.private-ports'
-
-/**
- * Private ports that are not yet among the spec's ports. A client sends them in this label alone, so a manager that does
- * not know it opens nothing. The name lacks the prefix `skep.`, which such a manager refuses from deployers.
- */
-export const pendingPortsLabel = 'io.skep.pending-ports'
 
 export const privatePortsSince = '0.5.0'
 
@@ -43,7 +37,7 @@ export function parsePrivatePorts(text: string, label: string): PrivatePort[] {
   return ports
 }
 
-/** The ports of one of the two labels. None if its value is wrong, which the admission reports. */
+/** The ports in the label. None if its value is wrong, which the admission reports. */
 export function portsInLabel(labels: Readonly<Record<string, string>> | undefined, label: string): PrivatePort[] {
   try {
     return parsePrivatePorts(labels?.[label] ?? '', label)

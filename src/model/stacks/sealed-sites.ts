@@ -7,7 +7,6 @@
  */
 import { httpLabel, httpRoutesOf, routeAddress, type HttpRoute } from '../http/http-route.js'
 import { proxyProtocolLabelPrefix } from '../networks/network-table.js'
-import { pendingPortsLabel, portsInLabel } from '../networks/private-port-label.js'
 import type { ServiceSpec } from '../service.js'
 
 export const sealedRoutesLabel = 'skep.sealed.http'
@@ -47,7 +46,7 @@ export function noteSealedSites({ labels, endpoint }: ServiceSpec): Record<strin
   const known = sealedSitesOf(labels)
   // The proxy answers a redirect by itself.
   const served = httpRoutesOf(labels).filter(({ redirectsTo }) => redirectsTo === undefined)
-  const published = [...(endpoint?.ports ?? []), ...portsInLabel(labels, pendingPortsLabel)]
+  const published = (endpoint?.ports ?? [])
     .filter(({ protocol }) => protocol === 'tcp')
     .map(({ publishedPort, targetPort }) => ({
       publishedPort,

@@ -10,6 +10,7 @@ import { backupRowsWith } from './backup-rows.js'
 import type { Converters } from './converter.js'
 import { dataRows } from './data-rows.js'
 import { failureRows } from './failures.js'
+import { pendingPortRows } from './pending-ports.js'
 import { stackRows } from './stack-rows.js'
 import { swarmRows } from './swarm-rows.js'
 
@@ -20,7 +21,8 @@ const converters: Converters = { ...swarmRows, ...stackRows, ...dataRows, ...bac
  * for a row of a network's table.
  */
 export function upgradeRow<Row extends object>(table: string, row: Row): Row {
-  // Failures are in the tables of every area.
+  // Failures and specs are in the tables of several areas.
   const withFailures = failureRows[table]?.(row as never) ?? row
-  return (converters[table]?.(withFailures as never) ?? withFailures) as Row
+  const upgraded = converters[table]?.(withFailures as never) ?? withFailures
+  return (pendingPortRows[table]?.(upgraded as never) ?? upgraded) as Row
 }

@@ -1,5 +1,4 @@
 import { own } from '#base/own.js'
-import { pendingPortsLabel } from '#model/networks/private-port-label.js'
 import { ownLabels } from '#model/settings/own-labels.js'
 import { findSetting } from '#model/settings/settings.js'
 import { containerNameLabel } from '#model/stacks/container-name.js'
@@ -76,7 +75,6 @@ export function sealLabels(
 function decideLabel(label: string, templates: readonly string[]): typeof kept | string {
   const setting = findSetting(label)
   if (setting) return own(sealedSettings, setting.label) ?? `the label ${label}`
-  if (label === pendingPortsLabel) return 'published ports'
   const isOwn =
     label.startsWith('com.docker.stack.') ||
     label === containerNameLabel ||

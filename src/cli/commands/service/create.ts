@@ -7,7 +7,7 @@ import { withEditedRoutes } from '../../options/http-routes.js'
 import { csvFields } from '../../options/csv.js'
 import { environmentOf, labelsOf, pairsOf } from '../../options/key-value.js'
 import { parseServicePort, proxyProtocolLabels } from '../../options/port.js'
-import { splitPorts, warnOfPendingPorts } from '../../options/private-ports.js'
+import { checkKeepsPortsPrivate, splitPorts } from '../../options/private-ports.js'
 import { extraHost, genericResource } from '../../options/formats.js'
 import { containerLists, createFlags, type CommonFlagValues, type CreateFlagValues } from './flags.js'
 import { applyExtension, createEdits } from './extension-flags.js'
@@ -34,7 +34,7 @@ export const create = verb({
     const container = spec.TaskTemplate?.ContainerSpec
     if (container && secrets.length > 0) container.Secrets = secrets
     if (container && configs.length > 0) container.Configs = configs
-    await warnOfPendingPorts(context, [spec])
+    await checkKeepsPortsPrivate(context, spec)
     const unpinned = flags['no-resolve-image'] ? [] : await pinImage(context, spec)
     const {
       ID: id = '',
@@ -106,9 +106,9 @@ function createSpec(
   applyCommonFlags(spec, flags, given)
   applySettingFlags(spec, flags, given)
   applyExtension(spec, flags, given, createEdits(flags))
-  const { open, labels } = splitPorts(flags.publish.flatMap(parseServicePort), spec.Labels)
+  const { ports, labels } = splitPorts(flags.publish.flatMap(parseServicePort), spec.Labels)
   spec.Labels = labels
-  if (open.length > 0) spec.EndpointSpec = { ...spec.EndpointSpec, Ports: open }
+  if (ports.length > 0) spec.EndpointSpec = { ...spec.EndpointSpec, Ports: ports }
   return spec
 }
 

@@ -2,9 +2,8 @@ import { invalid } from '#base/errors.js'
 import { forceUpdate } from '#client/service-updates.js'
 import type { PublishedPortJson, ServiceSpec } from '#model/engine-api/swarm.js'
 import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
-import { withProxyLabels } from '#model/networks/pending-ports.js'
 import { portAccessOf } from '#model/networks/port-access.js'
-import { pendingPortsLabel, privatePortsLabel } from '#model/networks/private-port-label.js'
+import { privatePortsLabel } from '#model/networks/private-port-label.js'
 import { withEditedRoutes } from '../../options/http-routes.js'
 import { environmentOf, labelsOf, pairsOf } from '../../options/key-value.js'
 import { parsePublish } from '#model/networks/publication.js'
@@ -109,8 +108,8 @@ export function updatedSpec(
   }
   if (given.has('publish-add') || given.has('publish-rm')) {
     const ports = editPorts(portsOfSpec(current), flags)
-    const outdated = [pendingPortsLabel, privatePortsLabel].filter((label) => !(label in addedLabels))
-    const present = withProxyLabels(spec.Labels ?? {})
+    const outdated = privatePortsLabel in addedLabels ? [] : [privatePortsLabel]
+    const present = spec.Labels ?? {}
     // The labels that belong to a port are removed with it.
     const stale = Object.keys(present).filter(
       (label) =>
@@ -118,9 +117,9 @@ export function updatedSpec(
         !(label in addedLabels) &&
         !ports.some(({ PublishedPort }) => label === `${proxyProtocolLabelPrefix}${PublishedPort ?? 0}`),
     )
-    const { open, labels } = splitPorts(ports, editRecord(present, {}, [...outdated, ...stale]))
-    spec.EndpointSpec = { ...spec.EndpointSpec, Ports: open }
-    spec.Labels = labels
+    const split = splitPorts(ports, editRecord(present, {}, [...outdated, ...stale]))
+    spec.EndpointSpec = { ...spec.EndpointSpec, Ports: split.ports }
+    spec.Labels = split.labels
     confirmPublicPorts(spec, current)
   }
   return spec

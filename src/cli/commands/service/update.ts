@@ -16,7 +16,7 @@ import { routeLines } from '../../route-urls.js'
 import { reviewOnRequest } from '../../stack/review.js'
 import { configReferences, secretReferences } from './references.js'
 import { editList, updatedSpec } from './update-spec.js'
-import { warnOfPendingPorts } from '../../options/private-ports.js'
+import { checkKeepsPortsPrivate } from '../../options/private-ports.js'
 
 /** Flags that may be combined with `--rollback`. */
 const besideRollback = new Set(['rollback', 'detach', 'quiet', 'timeout', 'plan', 'if-plan'])
@@ -39,7 +39,7 @@ export const update = verb({
     const spec = flags.rollback
       ? current
       : await withReferences(api, current, updatedSpec(current, flags, given, context.environment), flags)
-    if (given.has('publish-add')) await warnOfPendingPorts(context, [spec])
+    if (given.has('publish-add')) await checkKeepsPortsPrivate(context, spec)
     const { image } = flags
     const unpinned =
       image === undefined ? [] : await setImage(context, spec, current, { image, resolves: !flags['no-resolve-image'] })

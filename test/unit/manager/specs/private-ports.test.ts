@@ -1,17 +1,15 @@
 import { strict as assert } from 'node:assert'
-import { nullLogger } from '#base/log.js'
-import { seededRng } from '#base/rng.js'
 import { PortSpace } from '#manager/allocator/ports.js'
-import { pendingPortsLoop } from '#manager/changes/pending-ports-loop.js'
 import { AssignmentSet } from '#manager/dispatcher/assignment-set.js'
 import { servicesOf } from '#manager/dispatcher/network-rows.js'
 import { privatePortFaults } from '#manager/monitoring/problems/port-faults.js'
 import { isTaskDirty, newTask } from '#manager/orchestrator/task-factory.js'
 import type { Actor } from '#model/access/actor.js'
 import { allowSuffix, portName } from '#model/networks/port-access.js'
-import { parsePrivatePorts, pendingPortsLabel, privatePortsLabel } from '#model/networks/private-port-label.js'
+import { parsePrivatePorts, privatePortsLabel } from '#model/networks/private-port-label.js'
 import { serviceSpec, type PortConfig, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { upgradeRow } from '#model/upgrade/upgrade-row.js'
 import { testNode } from '#test/support/cluster/manager-loops.js'
 import { cluster } from '#test/support/cluster/objects.js'
 import { refused } from '../control/fixture.js'
@@ -21,14 +19,20 @@ const json = (PublishedPort: number, TargetPort = PublishedPort) => ({ Published
 const withPorts = (Ports: object[], labels: Record<string, string> = {}, name = 'web'): ServiceSpec =>
   specOf({ labels, service: { EndpointSpec: { Ports } } }, 'app', name)
 /** As skep's command sends it. */
-const asking = (text: string, name = 'web'): ServiceSpec => withPorts([], { [pendingPortsLabel]: text }, name)
+const asking = (text: string, name = 'web', open: object[] = []): ServiceSpec => {
+  const restricted = portsIn(text).map((port) => ({
+    ...json(port.publishedPort, port.targetPort),
+    PublishMode: port.publishMode,
+  }))
+  return withPorts([...open, ...restricted], { [privatePortsLabel]: text }, name)
+}
 const shown = (ports: readonly PortConfig[] = []): string[] =>
   ports.map((port) => `${portName(port)}${allowSuffix(port.access?.allowedSubnets)}`)
 const portsIn = (text: string): PortConfig[] => parsePrivatePorts(text, '')
 
 async function start() {
   const team = await startTeam()
-  const { control, store, clock, ids } = team
+  const { control, store } = team
   const setNode = (id: string, role: 'manager' | 'worker', addresses = ['10.1.1.1']) =>
     store.update((tx) => {
       const { description, spec, ...rest } = testNode(id)
@@ -58,17 +62,11 @@ async function start() {
     deploy: (...services: ServiceSpec[]) => deployAs(admin, ...services),
     ports: (name?: string) => shown(service(name).spec.endpoint?.ports),
     faults: () => privatePortFaults(store.view()).map(({ message, remedy }) => `${message} ${remedy ?? ''}`),
-    /** Adds the labels without the admission, which would open their ports at once. */
-    storePending(name: string, labels: Record<string, string>): Promise<unknown> {
+    /** Gives a service a label without the admission, and reads its row as a manager that starts does. */
+    storeLabel(name: string, label: string, value: string): Promise<unknown> {
       const { spec, ...rest } = service(name)
-      return store.update((tx) =>
-        tx.update('service', { ...rest, spec: { ...spec, labels: { ...spec.labels, ...labels } } }),
-      )
-    },
-    async openPending(): Promise<void> {
-      await using loop = pendingPortsLoop({ store, clock, ids, rng: seededRng(1), log: nullLogger })
-      loop.start()
-      await clock.advance(1_000)
+      const row = { ...rest, spec: { ...spec, labels: { ...spec.labels, [label]: value } } }
+      return store.update((tx) => tx.update('service', upgradeRow('service', row)))
     },
     /** An update by a client that knows only Docker's fields. */
     asDocker(ports?: object[]) {
@@ -101,9 +99,9 @@ describe('private ports in the managers', () => {
     assert.equal(isTaskDirty(service(), task, undefined), true)
   })
 
-  it("stay private through Docker's clients, older commands and rollbacks", async () => {
+  it("stay private through Docker's clients and rollbacks", async () => {
     const { deploy, ports, asDocker, service, update } = await start()
-    await deploy(withPorts([json(0, 80)], { [pendingPortsLabel]: '127.0.0.1:1:1, [::1]:1:1, 0:80 allow=10.0.0.0/8' }))
+    await deploy(asking('127.0.0.1:1:1, [::1]:1:1, 0:80 allow=10.0.0.0/8', 'web', [json(0, 80)]))
     const all = ['0/tcp', '0/tcp allow=10.0.0.0/8', '127.0.0.1:1/tcp', '[::1]:1/tcp']
     await asDocker()
     assert.deepEqual(ports(), all)
@@ -115,7 +113,7 @@ describe('private ports in the managers', () => {
     await refused('invalid', /private port 1:1\/tcp is not among/, asDocker([json(7, 1)]))
     assert.match(await deploy(withPorts([json(1)])), /keeps port 127.0.0.1:1\/tcp, \[::1\]:1\/tcp private/)
     assert.deepEqual(ports(), ['127.0.0.1:1/tcp', '[::1]:1/tcp'])
-    assert.match(await deploy(withPorts([json(1)], { [pendingPortsLabel]: '' })), /loses the restriction of port/)
+    assert.match(await deploy(withPorts([json(1)], { [privatePortsLabel]: '' })), /loses the restriction of port/)
     assert.deepEqual([ports(), Object.keys(service().spec.labels).length], [['1/tcp'], 1])
   })
 
@@ -127,9 +125,8 @@ describe('private ports in the managers', () => {
       [privatePortsLabel, '80:80 allow=10.0.0/8', /is not an IP address or a subnet/],
       [privatePortsLabel, '80:80 alow=10.0.0.0/8', /then allow=SUBNET/],
       [privatePortsLabel, '80:80', /give it an address/],
-      [pendingPortsLabel, 'nonsense', /invalid port "nonsense"/],
-      [pendingPortsLabel, '127.0.0.1:1-65535:1-65535', /at most 20000/],
-      [pendingPortsLabel, '127.0.0.1:80:80', /80\/tcp and 127.0.0.1:80\/tcp overlap/],
+      [privatePortsLabel, 'nonsense', /invalid port "nonsense"/],
+      [privatePortsLabel, '127.0.0.1:1-65535:1-65535', /at most 20000/],
     ] as const)
       await refused('invalid', reason, create(withPorts([json(80)], { [label]: text })))
     await assert.rejects(deploy(asking('127.0.0.1:80:80'), asking('127.0.0.1:80:81', 'b')), /already in use/)
@@ -151,30 +148,17 @@ describe('private ports in the managers', () => {
     assert.throws(() => space.allocate(a, portsIn('0.0.0.0:80:80'), []), /already in use/)
   })
 
-  it('open if they were stored beside a manager of 0.4.0, and have their grants', async () => {
-    const { deploy, deployAs, ports, faults, storePending, openPending } = await start()
-    await deploy(withPorts([json(80)]))
-    await deployAs(ci, withPorts([], {}, 'b'))
-    await storePending('web', { [pendingPortsLabel]: '127.0.0.1:5432:5432' })
-    await storePending('b', { [pendingPortsLabel]: '127.0.0.1:22:22' })
-    assert.deepEqual([ports(), ports('b'), faults().length], [['80/tcp'], [], 2])
-    await openPending()
-    assert.deepEqual([ports(), ports('b')], [['80/tcp', '127.0.0.1:5432/tcp'], []])
-    assert.match(faults().join('\n'), /^The private port 127.0.0.1:22\/tcp of app_b is closed. Deploy[^\n]*$/)
-  })
-
-  it('replace the stand-ins of a stored site at 0.0.0.0, and keep the PROXY protocol', async () => {
-    const { deploy, ports, faults, service, storePending, openPending } = await start()
-    await deploy(withPorts([json(80), json(81)]))
-    const proxy = 'skep.ingress.proxy-protocol.90'
-    await storePending('web', {
-      [pendingPortsLabel]: '0.0.0.0:80:80, [::]:80:80, 0.0.0.0:81:81, 127.0.0.1:90:90',
-      'io.skep.pending-proxy-protocol.90': 'v2',
-    })
-    assert.match(faults().join('\n'), /^The private port 127.0.0.1:90\/tcp of app_web is closed[^\n]*$/)
-    await openPending()
-    assert.deepEqual(ports(), ['0.0.0.0:80/tcp', '[::]:80/tcp', '0.0.0.0:81/tcp', '127.0.0.1:90/tcp'])
-    assert.equal(service().spec.labels[proxy], 'v2')
+  it('stay closed while only the label has them, also through an update, until a deployment passes the checks', async () => {
+    const { deploy, deployAs, ports, faults, storeLabel, asDocker } = await start()
+    await deployAs(ci, withPorts([]))
+    await storeLabel('web', 'io.skep.pending-ports', '127.0.0.1:22:22')
+    const closed = /^The private port 127.0.0.1:22\/tcp of app_web is closed, .* Deploy the service again[^\n]*$/
+    await asDocker()
+    assert.match(faults().join('\n'), closed)
+    await assert.rejects(deployAs(ci, asking('127.0.0.1:22:22')), /--port/)
+    assert.deepEqual(ports(), [])
+    await deploy(asking('127.0.0.1:22:22'))
+    assert.deepEqual([ports(), faults()], [['127.0.0.1:22/tcp'], []])
   })
 
   it('warn of an address that no node has, until that changes', async () => {
@@ -186,7 +170,7 @@ describe('private ports in the managers', () => {
 
   it('reach nodes with their addresses', async () => {
     const { deploy, service, store, ids, clock } = await start()
-    await deploy(withPorts([json(80)], { [pendingPortsLabel]: '127.0.0.1:1:1, 127.0.0.1:2:2 mode=host' }))
+    await deploy(asking('127.0.0.1:1:1, 127.0.0.1:2:2 mode=host', 'web', [json(80)]))
     const spec = service().spec.endpoint ?? assert.fail()
     const endpoint = { spec, ports: spec.ports, virtualIps: [{ networkId: 'ingressid', address: '10.0.0.2/24' }] }
     const made = newTask({ ids, nowMs: () => clock.nowMs() }, undefined, service(), { nodeId: 'm1' as never })
