@@ -17,6 +17,7 @@ import { foreseeSlots } from '../data/rules/slot-order.js'
 import { hasVanished } from '../data/rules/vanished-volumes.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { isWellFormed } from '../specs/admit.js'
+import { isAboutToBeAdopted } from '../specs/defaults/adopt-volumes.js'
 import type { ReadTx } from '../store/store.js'
 
 type WantedService = Pick<Service, 'id' | 'spec'>
@@ -149,7 +150,8 @@ function findUses(view: ReadTx, service: WantedService): Use[] {
     const homes = volumeHomes.of(task)
     for (const { name: volume } of localVolumesOf(task)) {
       const home = homes.find((one) => one.volume === volume)
-      const isOnItsWay = home?.restore !== undefined || !view.movesOfVolume(volume).every(hasEnded)
+      const isOnItsWay =
+        isAboutToBeAdopted(view, volume) || home?.restore !== undefined || !view.movesOfVolume(volume).every(hasEnded)
       if (isOnItsWay || (seen.has(volume) && !(home && hasVanished(view, home.nodeId, volume)))) continue
       seen.add(volume)
       const nodeId = (home ?? homes[0])?.nodeId

@@ -3,7 +3,7 @@
  * defaults. Such volumes become default volumes where they are: the node renames them when the task's spec names them.
  */
 import { groupBy } from '#base/group.js'
-import { listUnnamedPaths, withVolumesAt } from '#model/data/default-volumes.js'
+import { defaultVolumeName, listUnnamedPaths, withVolumesAt } from '#model/data/default-volumes.js'
 import { namesVolumesForFailover } from '#model/data/failover.js'
 import { imageVolumePathsOf, keepsData } from '#model/data/task-data.js'
 import { taskSpecsEqual } from '#model/schema/equality.js'
@@ -26,6 +26,18 @@ export const adoptsVolumes = (spec: ServiceSpec): boolean =>
   spec.defaults !== undefined || namesVolumesForFailover(spec)
 
 export const hasUnnamedVolumes = (task: Task): boolean => listPaths(task).length > 0
+
+/** Whether a task has this default volume without its name, which its node gives it before the next task starts. */
+export function isAboutToBeAdopted(tx: ReadTx, volume: string): boolean {
+  const [name = '', path] = volume.split('.', 2)
+  const service = path === undefined ? undefined : tx.byName('service', name)
+  if (!service || !keepsData(service.spec)) return false
+  return listPresentTasks(tx, service).some((task) =>
+    listPaths(task).some(
+      (one) => volume === defaultVolumeName(name, one, task.slot > 0 ? String(task.slot) : undefined),
+    ),
+  )
+}
 
 /** Adds the mounts to the service, its tasks and its revisions at once, so nothing is replaced. */
 export function adoptVolumes(tx: WriteTx, service: Service): void {

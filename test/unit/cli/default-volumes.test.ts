@@ -154,9 +154,11 @@ describe('the default volumes of a stack', () => {
 
   it('are shared through volumes_from, also with a service that has run without them', async () => {
     const services = { app: { image: 'app:1' }, web: { image: 'plain:1', volumes_from: ['app:ro'] } }
+    manager.agent.container.data = { imageVolumes: ['/data'], directoryMounts: [] }
     await deploy(services)
     await turnOn()
-    await deploy(services)
+    assert.doesNotMatch(await deploy(services), /shop_app.data.1 of \w+ starts empty/)
+    manager.agent.container.data = { imageVolumes: [], directoryMounts: [] }
     assert.deepEqual([listVolumes(), listVolumes('web')], [['shop_app.data.1'], ['shop_app.data.1']])
 
     const owner = { image: 'app:1', volumes: ['/public'] }
