@@ -62,7 +62,7 @@ const updateRule = fields<UpdateConfig>({
   order: open,
 })
 
-export const portRule = fields<PortConfig>(
+const portRule = fields<PortConfig>(
   {
     name: open,
     protocol: checkedAbove,

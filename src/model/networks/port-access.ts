@@ -121,10 +121,7 @@ export function accessOfJson({ Skep }: Pick<PublishedPortJson, 'Skep'>): PortAcc
   return Skep && { address: Skep.Address ?? '', allowedSubnets: Skep.Allow ?? [] }
 }
 
-/**
- * Splits the ports with an `access` by what release 0.4.0 gets of them. `wide` ones admit everybody in one IP family, as
- * `0.0.0.0:80:80` does. They are public sites, so that release serves them in both families, as it always has.
- */
+/** Splits the ports with an `access`. `wide` ones are public sites: they admit everybody in one IP family, as `0.0.0.0:80:80` does. */
 export function splitByWidth<Port extends PortConfig>(ports: readonly Port[]): { wide: Port[]; narrow: Port[] } {
   const restricted = ports.filter(({ access }) => access)
   const isNarrow = ({ access }: Port): boolean => !isPublicPort(access)
@@ -132,15 +129,6 @@ export function splitByWidth<Port extends PortConfig>(ports: readonly Port[]): {
   const numbers = new Set(restricted.filter((port) => isNarrow(port) && port.publishedPort !== 0).map(numberOf))
   const isWide = (port: Port): boolean => !isNarrow(port) && !numbers.has(numberOf(port))
   return { wide: restricted.filter(isWide), narrow: restricted.filter((port) => !isWide(port)) }
-}
-
-/** The public ports that stand in for the wide ones, one for both families. */
-export function standInsFor(ports: readonly PortConfig[]): PortConfig[] {
-  const { wide } = splitByWidth(ports)
-  const ofIpv4 = new Set(wide.filter(({ access }) => access?.address === '0.0.0.0').map(numberOf))
-  return wide
-    .filter((port) => port.access?.address === '0.0.0.0' || port.publishedPort === 0 || !ofIpv4.has(numberOf(port)))
-    .map(({ access: _, ...port }) => port)
 }
 
 const numberOf = ({ publishedPort, protocol }: PortConfig): string => `${publishedPort}/${protocol}`

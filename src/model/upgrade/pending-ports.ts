@@ -5,7 +5,7 @@
  */
 import type { StackDescription } from '../backups/stack-backup.js'
 import { proxyProtocolLabelPrefix } from '../networks/network-table.js'
-import { standInsFor } from '../networks/port-access.js'
+import { splitByWidth } from '../networks/port-access.js'
 import {
   formatPrivatePorts,
   isPrivate,
@@ -48,10 +48,16 @@ function convertLabels({ [pendingLabel]: pending = '', ...others }: ServiceSpec[
   }
 }
 
-/** A pending port that admits everybody in an IP family had a public one beside it. */
+/** A pending port that admits everybody in an IP family had a public one beside it, one for both families. */
 function withoutStandIns(ports: readonly PortConfig[], pending: readonly PrivatePort[]): PortConfig[] {
+  const { wide } = splitByWidth(pending)
+  const numberOf = ({ publishedPort, protocol }: PortConfig): string => `${publishedPort}/${protocol}`
+  const ofIpv4 = new Set(wide.filter(({ access }) => access.address === '0.0.0.0').map(numberOf))
+  const standIns = wide.filter(
+    (port) => port.access.address === '0.0.0.0' || port.publishedPort === 0 || !ofIpv4.has(numberOf(port)),
+  )
   const counts = new Map<string, number>()
-  for (const key of standInsFor(pending).map(mappingOf)) counts.set(key, (counts.get(key) ?? 0) + 1)
+  for (const key of standIns.map(mappingOf)) counts.set(key, (counts.get(key) ?? 0) + 1)
   return ports.filter((port) => {
     const count = isPrivate(port) ? 0 : (counts.get(mappingOf(port)) ?? 0)
     if (count > 0) counts.set(mappingOf(port), count - 1)
