@@ -1,5 +1,4 @@
 import { rfc3339 } from '#base/clock.js'
-import { isAddress, isSubnet } from '#model/networks/address-text.js'
 import type { SwarmIpam, SwarmNetwork } from '#model/engine-api/extensions.js'
 import type { Network as NetworkJson, NetworkServiceInfo, PeerInfo } from '#model/engine-api/network.js'
 import { askedIpam, type IpamConfig, type Network, type NetworkSpec } from '#model/network.js'
@@ -25,16 +24,14 @@ export function encodeClusterNetwork(network: Network): NetworkJson {
     IPAM: {
       Driver: ipam === undefined || ipam.driver.name === '' ? 'default' : ipam.driver.name,
       Options: ipam?.driver.options ?? {},
-      Config: ipv4First(ipam?.configs ?? [])
-        .map(readable)
-        .map((config) => ({
-          ...omitEmpty({
-            Subnet: config.subnet,
-            IPRange: config.range,
-            Gateway: config.gateway,
-            AuxiliaryAddresses: config.auxAddresses,
-          }),
-        })),
+      Config: ipv4First(ipam?.configs ?? []).map((config) => ({
+        ...omitEmpty({
+          Subnet: config.subnet,
+          IPRange: config.range,
+          Gateway: config.gateway,
+          AuxiliaryAddresses: config.auxAddresses,
+        }),
+      })),
     },
     Internal: spec.internal,
     Attachable: spec.attachable,
@@ -76,20 +73,10 @@ function encodeIpam({ driver, configs }: { driver: Driver; configs: IpamConfig[]
   return {
     Driver: driverSchema.toJson(driver),
     ...omitEmpty({
-      Configs: configs
-        .map(readable)
-        .map((config) => omitEmpty({ Subnet: config.subnet, Range: config.range, Gateway: config.gateway })),
+      Configs: configs.map((config) =>
+        omitEmpty({ Subnet: config.subnet, Range: config.range, Gateway: config.gateway }),
+      ),
     }),
-  }
-}
-
-/** Older releases stored short forms of addresses, like `10.1`, which Docker's clients cannot read. */
-function readable({ subnet, range, gateway, auxAddresses }: IpamConfig): IpamConfig {
-  return {
-    subnet: isSubnet(subnet) ? subnet : '',
-    range: isSubnet(range) ? range : '',
-    gateway: isAddress(gateway) ? gateway : '',
-    auxAddresses: Object.fromEntries(Object.entries(auxAddresses).filter(([, address]) => isAddress(address))),
   }
 }
 

@@ -1,4 +1,3 @@
-import { isSubnet } from '#model/networks/address-text.js'
 import { clusterSpec, type Cluster, type RootCa } from '#model/cluster.js'
 import type { Swarm, TLSInfo } from '#model/engine-api/swarm.js'
 import { encodeMeta, omitEmpty } from '../encode.js'
@@ -20,7 +19,7 @@ export function encodeClusterInfo(cluster: Cluster): Swarm {
     Spec: clusterSpec.toJson(cluster.spec),
     TLSInfo: encodeRoot(cluster.rootCa),
     RootRotationInProgress: cluster.rootCa.rotation !== undefined,
-    DefaultAddrPool: cluster.defaultAddressPool.filter(isSubnet),
+    DefaultAddrPool: cluster.defaultAddressPool,
     SubnetSize: cluster.subnetSize,
     DataPathPort: cluster.dataPathPort,
   }

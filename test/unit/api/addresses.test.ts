@@ -1,20 +1,10 @@
 import { strict as assert } from 'node:assert'
 import { createBody } from '#api/containers/shape.js'
 import type { Check } from '#model/schema/json-check.js'
-import { encodeClusterNetwork } from '#api/networks/encode.js'
 import { connectBody, createBody as networkBody } from '#api/networks/shape.js'
-import { encodeClusterInfo } from '#api/swarm/encode.js'
 import { initBody } from '#api/swarm/shape.js'
 import { isAddress, isMacAddress, isSubnet } from '#model/networks/address-text.js'
 import { serviceSpec } from '#model/service.js'
-import {
-  cluster,
-  containerSpec,
-  network,
-  networkSpec,
-  serviceSpec as serviceSpecOf,
-  taskSpec,
-} from '#test/support/cluster/objects.js'
 
 /** A body with this value at a path such as `HostConfig.Dns[0]`. */
 function bodyWith(place: string, value: string): unknown {
@@ -98,22 +88,5 @@ describe('addresses in request bodies', () => {
     )
     const macs = ['02:42:ac:11:00:02', '02-42-AC-11-00-02']
     assert.deepEqual(fit(isMacAddress, ...macs, '', '02:42:ac:11:00', '02:42-ac:11:00:02', '0242ac110002'), macs)
-  })
-})
-
-describe('addresses that an older release stored', () => {
-  const meta = { version: 1, createdAtMs: 0, updatedAtMs: 0 }
-
-  it('are shown only if they are well-formed', () => {
-    const configs = [{ subnet: '10.0.0.0/24', range: '', gateway: '10.1', auxAddresses: { a: '10.0.0.5', b: '10.2' } }]
-    const spec = networkSpec('net', { ipam: { driver: { name: '', options: {} }, configs } })
-    assert.deepEqual(encodeClusterNetwork({ ...network('net', { spec }), meta }).IPAM?.Config, [
-      { Subnet: '10.0.0.0/24', AuxiliaryAddresses: { a: '10.0.0.5' } },
-    ])
-    const pool = { ...cluster('c', { defaultAddressPool: ['10.0.0.0/8', '10/8'] }), meta }
-    assert.deepEqual(encodeClusterInfo(pool).DefaultAddrPool, ['10.0.0.0/8'])
-    const dns = { nameservers: ['1.1.1.1', 'one.one'], search: [], options: [] }
-    const service = serviceSpec.toJson(serviceSpecOf('web', { task: taskSpec({ container: containerSpec({ dns }) }) }))
-    assert.deepEqual(service.TaskTemplate?.ContainerSpec?.DNSConfig, { Nameservers: ['1.1.1.1'] })
   })
 })

@@ -31,7 +31,7 @@ describe("the dashboard's list of problems", () => {
       services: new Map([['s1', { Spec: { Name: 'web' } }]]),
       findings: [
         { ...finding('tasks', 'web is down'), ServiceID: 's1' },
-        { ...finding('nodes', 'c is down'), NodeID: 'id-c' },
+        { ...finding('nodes', 'c is down'), Code: 'node-down', NodeID: 'id-c' },
       ],
       report: {
         Hosts: [host('a', limits, finding('disk', 'enough room', 'ok')), host('b', limits, finding('disk', 'full'))],

@@ -53,8 +53,7 @@ export function listProblems(sources: ProblemSources): Problem[] {
   return ['problem', 'warning'].flatMap((level) => all.filter(({ Level }) => Level === level))
 }
 
-/** An older daemon's live findings have no codes. Those that are not about a service are about nodes. */
-const sectionOf = ({ Code }: Finding): string => (Code ? problemKindOf(Code).section : 'between')
+const sectionOf = ({ Code }: Finding): string | undefined => Code && problemKindOf(Code).section
 
 export const isBetweenHosts = (finding: ObjectFinding): boolean =>
   finding.ServiceID === undefined && sectionOf(finding) === 'between'

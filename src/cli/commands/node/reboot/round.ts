@@ -139,8 +139,8 @@ export class RebootRound implements Round<HostToReboot> {
     ])
     await reportRemainingTasks(context, target)
     const docker = await target.host.api.system.readDocker()
-    if (docker?.State === 'running') this.inDocker.set(id, docker)
-    for (const sentence of docker ? describeDocker(docker) : []) report(context, name, sentence)
+    if (docker.State === 'running') this.inDocker.set(id, docker)
+    for (const sentence of describeDocker(docker)) report(context, name, sentence)
     if (!keepsQuorum) report(context, name, 'the swarm has no quorum until it is back. Other hosts keep their tasks')
     if (hasTurn(await api.nodes.inspect(id))) await setSilences(api, targets, rebootGraceMs)
   }
