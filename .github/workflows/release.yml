@@ -60,5 +60,5 @@ jobs:
             gh release upload "$GITHUB_REF_NAME" ./*
           else
             gh release create "$GITHUB_REF_NAME" --verify-tag --title "skep ${GITHUB_REF_NAME#v}" \
-              --notes "Read docs/operate/upgrade.md before you upgrade." ./*
+              --notes "Read CHANGELOG.md before you upgrade." ./*
           fi

@@ -74,7 +74,7 @@ describe('the manual', () => {
   })
 
   it('links only to files and headings that exist', () => {
-    assertNone([...pages, 'CONTRIBUTING.md', 'SECURITY.md', ...listPages('examples')], (page) =>
+    assertNone([...pages, 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...listPages('examples')], (page) =>
       listLinks(page).filter(isBroken),
     )
   })
@@ -115,14 +115,13 @@ describe('the manual', () => {
     assert.equal(listFirstCommands('README.md').at(-1), 'skep backup test shop')
   })
 
-  it('names releases only on the upgrade page, in generated columns and in the output of commands', () => {
-    const exempt = ['docs/operate/upgrade.md', 'docs/reference/api-fields.md']
+  it('names releases only on the page of data formats and in the output of commands', () => {
+    const exempt = ['docs/reference/formats.md']
     assertNone(
       pages.filter((page) => !exempt.includes(page)),
       (page) => {
         const text = read(page)
           .replaceAll(/^```console.*?^```/gms, '')
-          .replace(generatedTable, (table) => table.replaceAll(/[\d.]+ \|$/gm, ''))
         const versions = text.match(/(?<![\d.])\d+\.\d+\.\d+(?!\.?\d)/g) ?? []
         return versions.filter((version) => isAtLeast(version, '0.1.0') && isAtLeast(currentRelease, version))
       },
