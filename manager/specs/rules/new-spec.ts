@@ -1,4 +1,5 @@
 import { conflict } from '#base/errors.js'
+import { deepEqual, taskSpecsEqual } from '#model/schema/equality.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { isSameRevision } from '../../stacks/rules/same-revision.js'
@@ -8,10 +9,17 @@ import type { ReadTx } from '../../store/store.js'
 /** Whether `sent` asks for more than a restart or another number of replicas. */
 export function isNewSpec(stored: ServiceSpec | undefined, sent: ServiceSpec): boolean {
   if (!stored) return true
-  const scaled =
-    stored.mode.kind === 'replicated' && sent.mode.kind === 'replicated' ? { ...sent, mode: stored.mode } : sent
-  // A client sends back the values of the defaults, but not the record that calls them so.
-  return !isSameRevision(stored, { ...scaled, ...(stored.defaults && { defaults: stored.defaults }) })
+  const { task, mode, defaults } = stored
+  // Docker's client respells the task that it sends back.
+  const isSameTask =
+    taskSpecsEqual(task, { ...sent.task, forceUpdate: task.forceUpdate }) &&
+    deepEqual(task.placement, sent.task.placement) &&
+    deepEqual(task.container?.mounts, sent.task.container?.mounts)
+  const isScaled = mode.kind === 'replicated' && sent.mode.kind === 'replicated'
+  // Clients send back the values of the defaults, but not the record that calls them so.
+  return (
+    !isSameTask || !isSameRevision(stored, { ...sent, task, ...(isScaled && { mode }), ...(defaults && { defaults }) })
+  )
 }
 
 /** Throws `conflict` if the spec is new, and an upgrade is under way. */

@@ -22,6 +22,7 @@ import { describeNewImage, getsNotices, noticesFor } from './notices.js'
 import { oneOffRoutes } from './one-off-handlers.js'
 import { volumeWarningsOf } from './volume-warnings.js'
 import { noteStackServices } from '../stacks/docker-commands.js'
+import { namesAddedFields, withUnseenFields } from './unseen-fields.js'
 
 type Deps = Pick<ApiDeps, 'swarm' | 'events' | 'randomName'> & CompletionDeps
 
@@ -117,15 +118,21 @@ function serviceHandlers(deps: Deps) {
       throw invalid(`unsupported registryAuthFrom ${authFrom}: use "spec" or "previous-spec"`)
     }
     const control = swarm.control()
-    const spec = await exchange.readJson(decodeServiceSpec)
+    const { sent, knowsFields } = await exchange.readJson((json, path) => ({
+      sent: decodeServiceSpec(json, path),
+      knowsFields: getsNotices(exchange) || namesAddedFields(json),
+    }))
     const intent = {
-      wasLookedUp: isLookedUp(exchange, spec),
+      wasLookedUp: isLookedUp(exchange, sent),
       skipsLookUp: query.text('rollback') === 'none',
       isRollback: rollback === 'previous',
       keepsImage: query.flag('keepImage'),
     }
     const service = await control.getService(exchange.param('id'))
     if (authFrom === 'previous-spec' && !service.previousSpec) throw invalid('service does not have a previous spec')
+    const deployed = noteDeployedService(exchange, sent)
+    // The file of `docker stack deploy` is the whole spec, and no edit of the stored one.
+    const spec = knowsFields || deployed.length > 0 ? sent : withUnseenFields(service.spec, sent)
     // Without new credentials, the service keeps its own, unless its image moves to another registry.
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
     const auth = rawAuthHeader(exchange.headers) ?? loginFor(known?.task.container, spec.task.container?.image ?? '')
@@ -134,7 +141,6 @@ function serviceHandlers(deps: Deps) {
       warnings,
       notices,
     } = await completeSpec(deps, withAuth(spec, auth), service, intent, getsNotices(exchange))
-    const deployed = noteDeployedService(exchange, wanted)
     const updated = await control.updateService(
       service.id,
       version,

@@ -73,7 +73,7 @@ describe(`a stack under a writer, on two managers and a worker that are upgraded
   }
   const listContainers = async (): Promise<string[]> =>
     (await Promise.all(lab.hosts.map((host) => containerIds(host)))).flat().sort()
-  const readWord = (): Promise<string> => leader.skep('service', 'exec', 'shop_idle', 'printenv', 'WORD')
+  const readWord = (): Promise<string> => leader.skep('service', 'exec', 'shop_idle', 'sh', '-c', 'echo $WORD')
   const readWayBack = (): Promise<string> => follower.skep('info', '-f', '{{.Swarm.Skep.OldestRelease.Release}}')
 
   async function replaceDaemon(host: LabHost, daemon?: string[]): Promise<void> {
@@ -92,11 +92,15 @@ describe(`a stack under a writer, on two managers and a worker that are upgraded
   }
 
   /** Both commands and Docker's scale and restart a service, and none of them changes it. */
-  async function assertOnlyKeepsRunning(through: LabHost, older: string): Promise<void> {
+  async function assertOnlyKeepsRunning(through: LabHost, older: string, isUpgraded = true): Promise<void> {
     const refusal = new RegExp(`takes no new or changed service while ${older} still runs? skep ${previous}`)
     assertEnds(await through.tryDocker('service', 'update', '-d', '--env-add', 'A=b', 'shop_idle'), 1, refusal)
     assertEnds(await through.trySkep('service', 'create', '-d', '--no-resolve-image', 'busybox'), 1, refusal)
-    await through.docker('service', 'scale', '-d', 'shop_idle=3')
+    // The previous daemon lets Docker's client drop the pull policy, which makes a new spec.
+    if (isUpgraded) {
+      await through.docker('service', 'update', '-q', '--force', 'shop_idle')
+      await through.docker('service', 'scale', '-d', 'shop_idle=3')
+    }
     assertEnds(await runPrevious(through, 'service', 'scale', '-d', 'shop_idle=2'), 0)
     await through.skep('service', 'scale', '-d', 'shop_idle=1')
     const [old] = await converged(through, 'shop_idle', 1)
@@ -172,7 +176,7 @@ describe(`a stack under a writer, on two managers and a worker that are upgraded
     const old = await earlierDaemon(previous)
     while ((await leaderOf(lab, follower)) !== follower) await replaceDaemon(leader, old)
     assertEnds(await runPrevious(leader, ...deployWords('second')), 1, /takes no new or changed service/)
-    await assertOnlyKeepsRunning(leader, `${leader.name}.* h3`)
+    await assertOnlyKeepsRunning(leader, `${leader.name}.* h3`, false)
     for (const host of [leader, follower]) await failures.assertToldBy(host)
     assert.equal(await readWayBack(), previous)
     await replaceDaemon(follower, old)

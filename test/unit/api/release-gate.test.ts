@@ -75,7 +75,7 @@ describe('the release of a client that changes a stack', () => {
 describe('a command that meets a daemon of the previous release', () => {
   it('deploys nothing, and says how to upgrade, but lists', async () => {
     await using daemon = await FakeDaemon.start(
-      { 'GET /services': [], 'GET /containers/json': [] },
+      { 'GET /services': [], 'GET /containers/json': [], 'GET /networks': [] },
       { Server: `Skep/${oldestRelease} (linux)` },
     )
     const stdin = 'services: {web: {image: nginx}}'
