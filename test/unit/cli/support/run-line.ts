@@ -94,7 +94,7 @@ export async function runLine(
     words,
     streams,
     (globals): Context => ({
-      api: new EngineApi(new Client({ host })),
+      api: new EngineApi(new Client({ host, isCommand: true })),
       host,
       globals,
       stdin,
