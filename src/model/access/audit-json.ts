@@ -1,8 +1,5 @@
 import type { IdentityJson } from './issuer-json.js'
 
-/** The first release whose nodes keep an audit log. */
-export const auditSince = '0.3.0'
-
 /** `interrupted`: the daemon stopped during the request, which may or may not have taken effect. */
 export type AuditResult = 'ok' | 'refused' | 'failed' | 'running' | 'interrupted'
 

@@ -1,11 +1,6 @@
 import type { Meta } from '../object.js'
 import type { Rights } from './user.js'
 
-/** The first release whose managers have the tables `issuer` and `usedToken`. */
-export const issuersSince = '0.4.0'
-/** The first release whose managers can update an issuer, and match nested claims. */
-export const issuerUpdatesSince = '0.5.0'
-
 /** How far the clock of an issuer may differ from a manager's. */
 export const clockToleranceMs = 60_000
 

@@ -2,8 +2,6 @@ import { StatusError } from '#base/errors.js'
 
 /* An admin can protect a stack. Then nobody, admins included, can remove it or its volumes, or end their backups. */
 
-export const protectionSince = '0.4.0'
-
 /** `what` continues the sentence "stack NAME is protected, so". */
 export function protectedError(stack: string, what: string): StatusError {
   return new StatusError(

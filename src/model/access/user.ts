@@ -3,8 +3,6 @@ import type { Meta } from '../object.js'
 import type { SignInOrigin } from './issuer.js'
 import { isThrowawayName, withoutRehearsal } from '../stacks/stack-seal.js'
 
-/** The first release whose managers have the table `user`, and serve the API port. */
-export const usersSince = '0.3.0'
 export const defaultKeyLifetimeMs = 365 * 86_400_000
 
 /** Each role may do all that the ones before it may. */

@@ -5,9 +5,6 @@
 import type { MountSpec } from '../containers/container-spec.js'
 import type { TaskSpec } from '../service.js'
 
-/** An older node would look for the mount's image by its name. */
-export const shippingFeature = { name: 'a shipped path', since: '0.5.0', isForAgents: true }
-
 /** These limits apply to each shipped path. Directories and links count as files. */
 export const shippedLimits = { files: 50_000, bytes: 1024 ** 3 }
 

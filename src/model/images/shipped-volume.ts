@@ -7,13 +7,6 @@ import type { MountSpec } from '../containers/container-spec.js'
 import type { TaskSpec } from '../service.js'
 import { isShippedImage } from './shipped-image.js'
 
-/** An older node would leave the volume empty. */
-export const shippedVolumeFeature = {
-  name: 'a writable shipped directory',
-  since: '0.6.0',
-  isForAgents: true,
-}
-
 const hiddenRoot = '/.skep/shipped'
 
 /** In a shipped volume, the list of the files that come from the project. */

@@ -1,4 +1,3 @@
-import type { OneOffCreateRequest } from '../engine-api/one-off.js'
 import type { ServiceId, TaskId } from '../ids.js'
 import type { Annotations } from '../object.js'
 
@@ -7,13 +6,6 @@ import type { Annotations } from '../object.js'
  * task is prepared, and starts when its client has attached. The client renews it, or else the leader removes the job.
  * A detached one needs its client only until the start. After its end, the job stays for its output and exit code.
  */
-
-export const oneOffsSince = '0.3.0'
-export const oneOffFeature = 'a one-off command'
-export const oneOffOptionsSince = '0.4.0'
-export const oneOffOverridesSince = '0.6.0'
-export const oneOffOverridesFeature =
-  'a one-off without a command, or with its own entrypoint, user, directory, labels or capabilities'
 
 /** On the job and its task: the id of the service that they are made from. */
 export const oneOffServiceLabel = 'skep.one-off.service'
@@ -68,11 +60,6 @@ export function oneOffServiceId({ labels }: Pick<Annotations, 'labels'>): Servic
 
 export function isDetached({ labels }: Pick<Annotations, 'labels'>): boolean {
   return oneOffDetachedLabel in labels
-}
-
-/** The flags of `service run` behind the request that daemons before `oneOffOptionsSince` would ignore. */
-export function listNewOptions({ Env: env = [], Detach: detach }: OneOffCreateRequest): string[] {
-  return [...(env.length > 0 ? ['service run --env'] : []), ...(detach ? ['service run --detach'] : [])]
 }
 
 export function isOneOff(annotations: Pick<Annotations, 'labels'>): boolean {

@@ -15,6 +15,3 @@ export function isEarlierVersion(name: string): boolean {
 export function currentNameOf(name: string): string {
   return name.split('@', 1)[0] ?? name
 }
-
-/** The first release that can drop the earlier versions from all revisions. */
-export const dropOldSince = '0.4.0'

@@ -7,8 +7,6 @@ import type { Service } from '../service.js'
 import type { Task } from '../task.js'
 import { maySleep } from './sleep.js'
 
-export const stopsSince = '0.6.0'
-export const stopFeature = 'a stopped service'
 export const graceSecondsMax = 86_400
 
 export interface ServiceStop {

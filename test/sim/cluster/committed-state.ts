@@ -5,6 +5,7 @@ import { faultsOf } from '#manager/specs/admit.js'
 import type { ReadTx, Store, StoreEvent } from '#manager/store/store.js'
 import { decisionsSince } from '#model/services/decision.js'
 import { deepEqual } from '#model/schema/equality.js'
+import { upgradeRow } from '#model/upgrade/upgrade-row.js'
 import { isEarlierVersion } from '#model/services/file-version.js'
 import type { Config, Secret } from '#model/secret.js'
 import { PublishMode, type Service } from '#model/service.js'
@@ -71,6 +72,9 @@ export class CommittedState {
       this.source = store
     }
     this.deps.observe?.(event, store.view())
+    // The leader keeps what it has written, and its followers convert that.
+    if (event.action !== 'remove' && event.object && upgradeRow(event.table, event.object) !== event.object)
+      this.deps.violation(`the ${event.table} ${event.object.id} was written in a form that counts as old`)
     if (event.table === 'task') {
       this.changes++
       if (event.action === 'remove') this.release(event.object.id)

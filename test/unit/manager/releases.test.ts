@@ -155,9 +155,8 @@ describe('a swarm with nodes of two releases', () => {
     const { control } = await swarmOf(['manager', currentRelease], ['manager', oldestRelease])
     const update = async (change: { dataPathMtu?: number }): Promise<number | undefined> => {
       const { meta, spec } = await control.getCluster()
-      const { dataPathMtu: _, ...others } = spec
       const rotate = { workerToken: false, managerToken: false, managerUnlockKey: false }
-      return (await control.updateCluster(meta.version, { ...others, ...change }, rotate)).spec.dataPathMtu
+      return (await control.updateCluster(meta.version, { ...spec, ...change }, rotate)).spec.dataPathMtu
     }
     assert.equal(await update({ dataPathMtu: 1400 }), 1400)
     assert.equal(await update({}), 1400)

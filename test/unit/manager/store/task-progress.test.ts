@@ -104,6 +104,16 @@ describe('the steps of a task in the log', () => {
     assert.deepEqual([swarm.lastActions(), attempts, status.restarts], [['progress'], 1, 2])
   })
 
+  it('are converted if their status has an old form', async () => {
+    const swarm = await startSwarm()
+    const before = swarm.store.view().get('task', 't1')
+    await swarm.change((old) => ({ ...old, status: { ...old.status, state: TaskState.failed, err: 'it broke' } }))
+    assert.deepEqual(swarm.lastActions(), ['progress'])
+    const [step] = wireChangeCodec.decode(must(swarm.group.log.at(-1), 'it has entries'), { get: () => before }).actions
+    assert(step?.table === 'task' && step.action === 'update')
+    assert.deepEqual(step.object.status.failure, { kind: 'error', detail: 'it broke' })
+  })
+
   it('build on steps that are not committed yet', async () => {
     const swarm = await startSwarm()
     swarm.group.hold()

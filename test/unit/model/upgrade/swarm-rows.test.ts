@@ -41,6 +41,11 @@ describe('a name server of 0.1.0 that is no address', () => {
       assert.deepEqual(one?.task.container?.dns?.nameservers, ['10.0.0.53'])
     assert(taskSpecsEqual(upgradeRow('task', task('t1', { spec: stored })).spec, web.spec.task))
   })
+
+  it("is dropped from a stack's history", () => {
+    const entry = upgradeRow('stackEntry', { service: serviceSpec('web', { task: stored }) })
+    assert.deepEqual(entry.service.task.container?.dns?.nameservers, ['10.0.0.53'])
+  })
 })
 
 describe('the ports that a leader of 0.6.0 sends', () => {
