@@ -11,7 +11,7 @@ import { wireChangeCodec } from '#manager/store/wire-codec.js'
 import type { ClusterEvent } from '#model/control.js'
 import { categoryOf } from '#model/monitoring/history.js'
 import type { Problem } from '#model/monitoring/problem.js'
-import { oldestRelease } from '#model/release.js'
+import { currentRelease } from '#model/release.js'
 import { settle } from '#test/support/clocks/manual-clock.js'
 import { serviceSpec, task } from '#test/support/cluster/objects.js'
 import { controlFixture } from '../control/fixture.js'
@@ -84,7 +84,7 @@ describe("the swarm's history", () => {
 
   it('has the deployments of a stack and their outcomes, in no entry of their own, and no plans or tasks', async () => {
     const { control, cluster, store } = swarm
-    await setManagerRelease(store, oldestRelease)
+    await setManagerRelease(store, currentRelease)
     const entries = cluster.log.length
     for (const image of ['web:1', 'web:2'])
       await control.apply(request({ services: [member('web', image)] }), undefined, ci)
