@@ -1,6 +1,6 @@
 /*
  * A helper job is a service that skep manages for itself. It has the label of its stack, but is no member of it. The mark
- * is a label, because managers of the previous release, tasks and clients all keep labels. No user can set one.
+ * is a label, because tasks and clients keep labels. No user can set one.
  */
 import { oneOffServiceLabel } from './one-off.js'
 import type { Annotations } from '../object.js'

@@ -13,8 +13,6 @@ import { parsePublish, portRange } from './publication.js'
 /** Restricts ports of the spec. Docker's clients keep it, and know nothing of addresses. */
 export const privatePortsLabel = 'skep.private-ports'
 
-export const privatePortsSince = '0.5.0'
-
 export type PrivatePort = PortConfig & { access: PortAccess }
 
 export const isPrivate = (port: PortConfig): port is PrivatePort => port.access !== undefined
