@@ -3,7 +3,7 @@ import { nodeSpec } from '#model/node.js'
 import type { Field, Fields } from '#model/schema/message.js'
 import { configSpec, secretSpec } from '#model/secret.js'
 import { serviceSpec } from '#model/service.js'
-import { formatReleaseTable, type Row } from './markdown-table.js'
+import { formatTable, type Row } from './markdown-table.js'
 
 const introduction = `# Fields that skep adds to specs
 
@@ -13,7 +13,7 @@ They are in objects named \`Skep\`. [API](api.md#added-fields) says what they me
 `
 
 /** The text of docs/reference/api-fields.md: a table for each object named `Skep` that `src/model` declares. */
-export function apiFieldsPage(previous: string): string {
+export function apiFieldsPage(): string {
   const rowsByObject = new Map<string, Row[]>()
   for (const spec of [serviceSpec, nodeSpec, secretSpec, configSpec, clusterSpec]) {
     for (const { path, field } of listFields(spec.fields, spec.proto)) {
@@ -22,11 +22,9 @@ export function apiFieldsPage(previous: string): string {
       rowsByObject.set(object, [...(rowsByObject.get(object) ?? []), [`\`${name}\``, describeType(field)]])
     }
   }
-  const sections = [...rowsByObject].map(([object, rows]) => {
-    const heading = `\n## \`${object}\`\n\n`
-    const previousTable = previous.split(heading)[1]?.split('\n\n')[0] ?? ''
-    return heading + formatReleaseTable(['field', 'type'], rows, previousTable)
-  })
+  const sections = [...rowsByObject].map(
+    ([object, rows]) => `\n## \`${object}\`\n\n${formatTable(['field', 'type'], rows)}`,
+  )
   return introduction + sections.join('')
 }
 

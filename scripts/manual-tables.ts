@@ -23,7 +23,7 @@ import { fakeDeps } from '#test/support/api/fake-backends.js'
 import { apiFieldsPage } from './api-fields.js'
 import { clientPage } from './client-reference.js'
 import { composeSchemaText } from './compose-schema.js'
-import { formatReleaseTable, formatTable, generatedTable } from './markdown-table.js'
+import { formatDescribedTable, formatTable, generatedTable } from './markdown-table.js'
 import { operationTables } from './operation-tables.js'
 
 /** Takes a text as it is in the repository, and returns what it should be. */
@@ -76,11 +76,11 @@ function unsupportedSettingsTable(): string {
 }
 
 function routesTable(previous: string): string {
-  const rows = apiRoutes(fakeDeps())
+  const routes = apiRoutes(fakeDeps())
     .filter(({ path }) => path.startsWith('/skep/'))
     .sort((a, b) => a.path.localeCompare(b.path, 'en'))
-    .map(({ method, path }) => [`\`${method} ${path.replaceAll(/:(\w+)/g, '{$1}')}\``])
-  return formatReleaseTable(['route', 'description'], rows, previous)
+    .map(({ method, path }) => `\`${method} ${path.replaceAll(/:(\w+)/g, '{$1}')}\``)
+  return formatDescribedTable(['route', 'description'], routes, previous)
 }
 
 function problemTables(): string {
@@ -104,7 +104,7 @@ function labelsTable(): string {
   return formatTable(['label', 'on', 'set by', 'meaning'], [...rows, ...ownRows])
 }
 
-function metricsTable(previous: string): string {
+function metricsTable(): string {
   // The constructor only registers the metrics. Nothing else of a daemon is used until they are read.
   const parts = { engine: { context: { host: { cpus: 0, memoryBytes: 0 }, observer: {} } }, events: {} }
   const registered = new DaemonMetrics({ parts } as MetricsDeps).registry.getMetricsAsArray()
@@ -121,5 +121,5 @@ function metricsTable(previous: string): string {
     ...containerHelps,
   }
   const rows = Object.entries(helps).map(([name, help]) => [`\`${name}\``, help])
-  return formatReleaseTable(['metric', 'meaning'], rows, previous)
+  return formatTable(['metric', 'meaning'], rows)
 }

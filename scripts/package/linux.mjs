@@ -137,7 +137,11 @@ function tree(work, arch) {
     writeFileSync(at(path), runNode(at(`${home}/skep`), 'completion', shell))
   runNode('--import', 'tsx', join(root, 'scripts/package/write-man-pages.ts'), at('/usr/share/man'), version)
   // The remedies of `doctor` name pages of the manual.
-  for (const name of ['README.md', 'CHANGELOG.md', ...listSourceFiles(join(root, 'docs')).map((path) => `docs/${path}`)])
+  for (const name of [
+    'README.md',
+    'CHANGELOG.md',
+    ...listSourceFiles(join(root, 'docs')).map((path) => `docs/${path}`),
+  ])
     cpSync(join(root, name), at(`/usr/share/doc/skep/${name}`))
   writeFileSync(at('/usr/share/doc/skep/copyright'), collectLicences(components))
   return { folder, components }

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { parse } from 'yaml'
 import { currentRelease, isAtLeast } from '#model/release.js'
 import { pageUpdates } from '../../scripts/manual-tables.js'
-import { formatReleaseTable, generatedTable, parseRows } from '../../scripts/markdown-table.js'
+import { formatDescribedTable, generatedTable, parseRows } from '../../scripts/markdown-table.js'
 import { readBlocks, readSteps } from '../support/manual/console-page.js'
 
 const root = join(import.meta.dirname, '../..')
@@ -64,12 +64,12 @@ describe('the manual', () => {
     )
   })
 
-  it('keeps the release and description of a generated row, and gives a new row the current release', () => {
-    const header = '| name | meaning | since |\n| --- | --- | --- |\n'
-    const kept = '| kept | on \\| off | 0.1.0 |\n'
+  it('keeps the description of a generated row', () => {
+    const header = '| name | meaning |\n| --- | --- |\n'
+    const kept = '| kept | on \\| off |\n'
     assert.equal(
-      formatReleaseTable(['name', 'meaning'], [['kept'], ['new']], `${header}| gone | text | 0.1.0 |\n${kept}`),
-      `${header}${kept}| new |  | ${currentRelease} |\n`,
+      formatDescribedTable(['name', 'meaning'], ['kept', 'new'], `${header}| gone | text |\n${kept}`),
+      `${header}${kept}| new |  |\n`,
     )
   })
 
@@ -120,8 +120,7 @@ describe('the manual', () => {
     assertNone(
       pages.filter((page) => !exempt.includes(page)),
       (page) => {
-        const text = read(page)
-          .replaceAll(/^```console.*?^```/gms, '')
+        const text = read(page).replaceAll(/^```console.*?^```/gms, '')
         const versions = text.match(/(?<![\d.])\d+\.\d+\.\d+(?!\.?\d)/g) ?? []
         return versions.filter((version) => isAtLeast(version, '0.1.0') && isAtLeast(currentRelease, version))
       },
