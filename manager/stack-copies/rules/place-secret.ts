@@ -2,7 +2,7 @@ import { invalid } from '#base/errors.js'
 import { placeSecretName } from '#model/backups/backup-place.js'
 import type { ReadTx } from '../../store/store.js'
 
-/** Whether the name is that of the place's secret. A user's secret from an older release may have it until the setup. */
+/** Whether the name is that of the place's secret. A user's own secret that has this name already stays theirs until the setup. */
 export function isPlaceSecret(tx: ReadTx, name: string): boolean {
   if (name.toLowerCase() !== placeSecretName) return false
   return tx.list('cluster')[0]?.backups !== undefined || !tx.byName('secret', name)

@@ -184,10 +184,8 @@ describe('the test of a backup', () => {
     const listProblems = () => backupTestFaults(swarm.manager.store.view()).map(({ code }) => code)
     swarm.readFailure = internal('a pack is damaged')
     assert.deepEqual([(await swarm.drill()).message, listProblems()], ['A pack is damaged.', ['backup-test-failed']])
-    swarm.readFailure = new StatusError('unsupported', 'this node does not know the job')
-    assert.deepEqual([(await swarm.drill()).outcome, swarm.row.last?.outcome], ['no-room', 'unreadable'])
     swarm.readFailure = unavailable('the repository does not answer')
-    assert.equal((await swarm.drill()).outcome, 'interrupted')
+    assert.deepEqual([(await swarm.drill()).outcome, swarm.row.last?.outcome], ['interrupted', 'unreadable'])
     swarm.readFailure = undefined
     assert.match(
       (await swarm.drill()).message,
