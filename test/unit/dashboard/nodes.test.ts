@@ -95,7 +95,7 @@ describe("the dashboard's drain and activation", () => {
 
 describe("the dashboard's findings about nodes", () => {
   const findingOf = (Check: string, Level: Finding['Level'], Message: string): Finding => ({ Check, Level, Message })
-  const down = findingOf('nodes', 'problem', 'h2 is down')
+  const down = { ...findingOf('nodes', 'problem', 'h2 is down'), Code: 'node-down' as const }
   const live = [
     { ...down, NodeID: 'n2' },
     { ...findingOf('tasks', 'problem', 'web is down'), ServiceID: 's1' },
