@@ -6,6 +6,7 @@ import { execOk } from '#sys/exec.js'
 import { environment } from '../lab/lab-host.js'
 import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
 import { copyForAllUsers } from '../lab/public-copy.js'
+import { earlierCommand, type EarlierRelease } from '../support/releases/earlier-release.js'
 import { diskFolder, waitFor, type Guest } from './guest.js'
 
 /**
@@ -37,12 +38,21 @@ export class Laptop {
   }
 
   /** Runs a command, whose progress goes to the test's output. Throws if it fails. */
-  async skep(...words: string[]): Promise<void> {
+  skep(...words: string[]): Promise<void> {
+    return this.run([join(programsFolder, 'skep')], words)
+  }
+
+  /** As `skep`, with the command of an earlier release. */
+  async earlierSkep(release: EarlierRelease, ...words: string[]): Promise<void> {
+    await this.run(await earlierCommand(release), words)
+  }
+
+  private async run([program = '', ...args]: string[], words: string[]): Promise<void> {
     const env = {
       ...environment(this.folder),
       PATH: `${this.folder}:${process.env['PATH']}`,
     }
-    const child = spawn(join(programsFolder, 'skep'), words, {
+    const child = spawn(program, [...args, ...words], {
       env,
       cwd: this.project,
       stdio: ['ignore', 'inherit', 'inherit'],

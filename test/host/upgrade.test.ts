@@ -25,7 +25,7 @@ echo "$QUERY_STRING" >> /data/lines && sync /data/lines && printf 'Content-Type:
 END
 chmod +x cgi-bin/add && exec httpd -f -p 80`
 
-describe('an upgrade of two hosts from 0.5.0, under a writer', function () {
+describe('an upgrade of two hosts from 0.6.0, under a writer', function () {
   superviseGuests(this)
   let laptop: Laptop
   const acknowledged: string[] = []
@@ -48,15 +48,15 @@ describe('an upgrade of two hosts from 0.5.0, under a writer', function () {
   }
 
   before(async () => {
-    const earlier = `--package=${await earlierPackage('0.5.0')}`
+    const earlier = `--package=${await earlierPackage('0.6.0')}`
     await startBare()
     laptop = new Laptop([first, second], 'https')
-    await laptop.skep('swarm', 'init', earlier, ...guestInitFlags, 'ssh://root@skep1')
+    await laptop.earlierSkep('0.6.0', 'swarm', 'init', earlier, ...guestInitFlags, 'ssh://root@skep1')
     await addBareGuest()
-    await laptop.skep('node', 'add', earlier, 'ssh://root@skep2')
+    await laptop.earlierSkep('0.6.0', 'node', 'add', earlier, 'ssh://root@skep2')
     // The guests reach no registry.
     await onBoth((guest) => guest.skep('load', '-i', imagesArchive))
-    await laptop.skep('stack', 'deploy', '--build', '-c', 'compose.yml', 'hello')
+    await laptop.earlierSkep('0.6.0', 'stack', 'deploy', '--build', '-c', 'compose.yml', 'hello')
     const options = ['--constraint=node.role==worker', '--mount=src=journal,dst=/data', '--http=journal.localhost=80']
     await createService('journal', options, serveJournal)
     await laptop.trustSwarm(first)
@@ -72,7 +72,7 @@ describe('an upgrade of two hosts from 0.5.0, under a writer', function () {
       ...(await onBoth((guest) => findProcess(guest, 'hello_web'))),
       await findProcess(second, 'journal'),
     ]
-    assert.equal(await listReleases(), '0.5.0\n0.5.0')
+    assert.equal(await listReleases(), '0.6.0\n0.6.0')
     const processes = await listProcesses()
     const passphrase = join(laptop.folder, 'passphrase')
     writeFileSync(passphrase, 'a long passphrase')

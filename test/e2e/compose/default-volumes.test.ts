@@ -6,7 +6,8 @@ import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
-import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { earlierDaemon, isInHistory, type EarlierRelease } from '../../support/releases/earlier-release.js'
+import { runEarlier } from '../../support/releases/run-earlier.js'
 import { skipBecause } from '../../support/skip.js'
 import { quickService } from '../../support/sources/lab-forge.js'
 
@@ -27,19 +28,20 @@ describe('the default volumes of a project', function () {
     const changed = quickService({ image: 'app', environment: { MARK: mark } })
     writeFileSync(file(), JSON.stringify({ services: { app, changed } }))
   }
-  async function build(version: string): Promise<void> {
+  async function build(version: string, release?: EarlierRelease): Promise<void> {
     const code = `mkdir -p /app/node_modules/lib && printf ${version} >/app/node_modules/lib/${version}`
     writeFileSync(join(folder, 'Dockerfile'), `FROM busybox\nRUN ${code}\nVOLUME /data\n`)
-    await host.skep('build', '-t', 'app', folder)
+    const words = ['build', '-t', 'app', folder]
+    await (release ? runEarlier(release, host, ...words) : host.skep(...words))
   }
 
-  async function start(daemon?: string[]): Promise<void> {
-    lab = await startSwarm({ hosts: 1, managers: 1, ...(daemon && { daemon }) })
+  async function start(release?: EarlierRelease): Promise<void> {
+    lab = await startSwarm({ hosts: 1, managers: 1, ...(release && { daemon: await earlierDaemon(release) }) })
     host = lab.host(1)
     folder = join(lab.folder, 'project')
     mkdirSync(folder)
     writeCompose('first')
-    await build('v1')
+    await build('v1', release)
   }
 
   afterEach(async function () {
@@ -89,12 +91,12 @@ describe('the default volumes of a project', function () {
     before(async function () {
       if (!isInHistory('0.5.0')) skipBecause(this, 'a node of 0.5.0 needs the git history: git fetch --unshallow')
       this.timeout(600_000)
-      await start(await earlierDaemon('0.5.0'))
+      await start('0.5.0')
     })
     after(() => lab?.close())
 
     it('keep their data if the upgrade comes with a reboot, and then follow a build', async () => {
-      await deploy()
+      await runEarlier('0.5.0', host, 'deploy', '-f', file(), 'shop')
       const before = await taskOf()
       await inApp('printf rows, >/data/rows; printf cache, >/app/node_modules/cache')
       await powerCut(lab, host)

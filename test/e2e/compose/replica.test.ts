@@ -7,6 +7,7 @@ import type { Lab } from '../../lab/lab.js'
 import { containerIds, initSwarm, printLogs, startLab, startSwarm } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { runEarlier } from '../../support/releases/run-earlier.js'
 import { skipBecause } from '../../support/skip.js'
 
 /** Each start adds its host name to a file of the container's own, and to one on a tmpfs. */
@@ -107,7 +108,7 @@ describe('a replica that 0.5.0 has started', function () {
     const path = join(host.folder, 'compose.yml')
     const app = { image: 'busybox', command: ['sh', '-c', script], stop_signal: 'SIGKILL', restart: 'always' }
     writeFileSync(path, JSON.stringify({ services: { app } }))
-    await host.skep('deploy', '--yes', '-f', path, 'shop')
+    await runEarlier('0.5.0', host, 'deploy', '--yes', '-f', path, 'shop')
     const [first = ''] = await containerIds(host)
     await host.upgrade()
     await host.skep('kill', first)

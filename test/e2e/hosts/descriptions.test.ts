@@ -9,15 +9,15 @@ import { earlierDaemon, isInHistory } from '../../support/releases/earlier-relea
 import { skipBecause } from '../../support/skip.js'
 
 /** Each test goes on with the swarm of the one before. */
-describe('a changed description in a swarm that is upgraded from 0.5.0', function () {
+describe('a changed description in a swarm that is upgraded from 0.6.0', function () {
   this.timeout(180_000)
   let lab: Lab
   const nodeIds = new Map<LabHost, string>()
 
   before(async function () {
-    if (!isInHistory('0.5.0')) skipBecause(this, 'nodes of 0.5.0 need the git history: git fetch --unshallow')
+    if (!isInHistory('0.6.0')) skipBecause(this, 'nodes of 0.6.0 need the git history: git fetch --unshallow')
     this.timeout(600_000)
-    lab = await startSwarm({ hosts: 3, managers: 1, daemon: await earlierDaemon('0.5.0') })
+    lab = await startSwarm({ hosts: 3, managers: 1, daemon: await earlierDaemon('0.6.0') })
     for (const host of lab.hosts) nodeIds.set(host, await host.skep('info', '--format', '{{.Swarm.NodeID}}'))
   })
   afterEach(async function () {
@@ -45,15 +45,15 @@ describe('a changed description in a swarm that is upgraded from 0.5.0', functio
     return countSessions(host) > before
   }
 
-  it('reaches an old leader from a new node, in a new session', async () => {
+  it('reaches an old leader from a new node, within its session', async () => {
     const before = countSessions(lab.host(2))
     await lab.host(2).upgrade()
     await eventually('it is back', () => countSessions(lab.host(2)) > before, { timeoutMs: 60_000 })
     await allWell(lab.host(1), 60_000)
-    assert.equal(await reconnectsFor(lab.host(2), '172.29.1'), true)
+    assert.equal(await reconnectsFor(lab.host(2), '172.29.1'), false)
   })
 
-  it('reaches a new leader from a new node within its session, and from an old node in a new one', async () => {
+  it('reaches a new leader from a new node and from an old one, within their sessions', async () => {
     const workers = [lab.host(2), lab.host(3)]
     const before = workers.map(countSessions)
     await lab.host(1).upgrade()
@@ -62,6 +62,6 @@ describe('a changed description in a swarm that is upgraded from 0.5.0', functio
     })
     await allWell(lab.host(1), 60_000)
     const reconnected = await Promise.all(workers.map((host) => reconnectsFor(host, `172.29.${host.n}`)))
-    assert.deepEqual(reconnected, [false, true])
+    assert.deepEqual(reconnected, [false, false])
   })
 })

@@ -2,43 +2,49 @@ import { strict as assert } from 'node:assert'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Swarm } from '#model/engine-api/swarm.js'
+import { currentRelease } from '#model/release.js'
 import { allWell } from '../../lab/faults.js'
-import { containerIds, converged, printLogs, startSwarm } from '../../lab/swarm.js'
+import { containerIds, converged, joinSwarm, nodes, printLogs, startSwarm } from '../../lab/swarm.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { followAdvice } from '../../support/advice.js'
 import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { previousRelease } from '../../support/releases/run-earlier.js'
 import { eventually } from '../../support/eventually.js'
 import { skipBecause } from '../../support/skip.js'
 
-const slowly = { timeoutMs: 60_000 }
-const unknownTable = /unknown table \\?"that needs skep 0\.5\.0 or later/
-const tooOld = /this manager runs skep 0\.5\.0, but the swarm needs 0\.6\.0 or later/
-const feature = 'sharing a namespace with another service'
+const slowly = { timeoutMs: 60_000, everyMs: 500 }
+const tooOld = `this manager runs skep ${previousRelease}, but the swarm needs ${currentRelease} or later`
+const problem = `The manager on h3 does not start. It runs skep ${previousRelease}, but the other managers have been upgraded to ${currentRelease}.`
 
 /** Each test goes on with the swarm of the one before. */
-describe('one of three managers that goes back to an earlier release', function () {
+describe(`one of three managers that stays on ${previousRelease}, or goes back to it`, function () {
   this.timeout(240_000)
+  this.bail(true)
   let lab: Lab
   let first: LabHost
   let second: LabHost
   let old: LabHost
   let containers: string[]
-  /** The length of the old manager's log file at its last downgrade. */
+  /** The length of the old manager's log file at its last start with the previous release. */
   let logStart = 0
 
+  async function createService(name: string, host: LabHost, ...flags: string[]): Promise<void> {
+    const create = `service create -d --no-resolve-image --name ${name} --constraint node.hostname==${host.name}`
+    await first.skep(...create.split(' '), '--stop-signal=KILL', ...flags, 'busybox', 'sleep', '10000')
+    await converged(first, name, 1)
+  }
+
   before(async function () {
-    if (!isInHistory('0.4.0')) skipBecause(this, 'the earlier releases need the git history: git fetch --unshallow')
+    if (!isInHistory(previousRelease))
+      skipBecause(this, 'the previous release needs the git history: git fetch --unshallow')
     this.timeout(600_000)
-    await earlierDaemon('0.4.0')
-    await earlierDaemon('0.5.0')
-    lab = await startSwarm({ hosts: 3, managers: 3, heartbeat: '1s' })
+    lab = await startSwarm({ hosts: 3, managers: 3, heartbeat: '3s', daemon: await earlierDaemon(previousRelease) })
     first = lab.host(1)
     second = lab.host(2)
     old = lab.host(3)
-    const create = 'service create -d --no-resolve-image --name db --constraint node.hostname==h3 --stop-signal KILL'
-    await first.skep(...create.split(' '), 'busybox', 'sleep', '10000')
-    await converged(first, 'db', 1)
+    await createService('db', old, '--mount=src=data,dst=/data')
+    await first.skep('service', 'exec', 'db', 'sh', '-c', 'echo row >/data/rows')
     containers = await containerIds(old)
   })
   afterEach(async function () {
@@ -47,48 +53,56 @@ describe('one of three managers that goes back to an earlier release', function 
   after(() => lab?.close())
 
   const oldLog = (): string => readFileSync(old.logPath, 'utf8').slice(logStart)
-  const readDoctor = async (): Promise<string> => (await first.trySkep('doctor')).stdout
+  const readDoctor = async (): Promise<string> => (await first.trySkep('doctor')).stdout.replaceAll(/\s+/g, ' ')
+  const readWayBack = (): Promise<string> => first.skep('info', '-f', '{{.Swarm.Skep.OldestRelease.Release}}')
+  const waitForStatus = (wanted: string): Promise<unknown> =>
+    eventually(`h3 is ${wanted}`, async () => (await nodes(first))[2]?.status === wanted, slowly)
 
-  async function useFeature(): Promise<true> {
-    const { status, body } = await first.api('POST', '/services/create', {
-      Name: 'pod_app',
-      Labels: { 'com.docker.stack.namespace': 'pod' },
-      Mode: { Replicated: { Replicas: 0 } },
-      TaskTemplate: { ContainerSpec: { Image: 'busybox', Skep: { SharedNamespaces: { Network: 'vpn' } } } },
-    })
-    assert.equal(status, 201, body)
-    return true
+  /** After a clean stop, the leader would wait minutes for the daemon's return. */
+  async function crashOld(): Promise<void> {
+    await old.kill9()
+    await waitForStatus('Down')
   }
 
-  async function downgrade(release: '0.4.0' | '0.5.0', refusal: RegExp): Promise<void> {
+  async function startPrevious(): Promise<void> {
     await old.stop()
     logStart = readFileSync(old.logPath, 'utf8').length
-    await old.downgrade(await earlierDaemon(release))
-    await eventually('its manager refuses the state', () => refusal.test(oldLog()), slowly)
+    await old.downgrade(await earlierDaemon(previousRelease))
+    await eventually('its manager refuses the state', () => oldLog().includes(tooOld), slowly)
   }
   const waitForProblem = (): Promise<string> =>
     eventually(
       'the leader names the manager',
       async () => {
-        const stdout = await readDoctor()
-        return /manager on h3 does not start\. It runs skep 0\.5\.0, .* used sharing a namespace/.test(stdout) && stdout
+        const text = await readDoctor()
+        assert.ok(text.includes(problem), text)
+        return text
       },
       slowly,
     )
-
-  it('cannot be 0.4.0, although the swarm can go back to 0.5.0', async () => {
-    assert.match(await first.skep('info'), /Can Go Back To: 0\.5\.0 /)
-    await downgrade('0.4.0', unknownTable)
+  async function upgradeOld(): Promise<void> {
     await old.upgrade()
     await allWell(old, 60_000)
+    await eventually('the problem has ended', async () => !/does not start/.test(await readDoctor()), slowly)
+  }
+
+  it('keeps the way back open while it is down, until the swarm takes a new spec', async () => {
+    for (const host of [second, first]) {
+      await host.upgrade()
+      await allWell(host, 60_000)
+    }
+    await assert.rejects(createService('new', first), /takes no new or changed service while h3 still runs/)
+    await crashOld()
+    assert.equal(await readWayBack(), previousRelease)
+    await createService('new', first)
+    assert.equal(await readWayBack(), currentRelease)
   })
 
-  it('stops at the first use of a feature that it has missed, and keeps its containers', async () => {
-    await old.stop()
-    await eventually('the feature is used', useFeature, slowly)
-    assert.match(await first.skep('info'), /Can Go Back To: 0\.6\.0 \(the swarm has used sharing a namespace/)
-    await downgrade('0.5.0', tooOld)
+  it('does not start when it returns, is reported, and keeps its containers', async () => {
+    await startPrevious()
     assert.doesNotMatch(await waitForProblem(), /cannot reach h3/)
+    await waitForStatus('Ready')
+    await converged(first, 'db', 1)
     assert.deepEqual(await containerIds(old), containers)
   })
 
@@ -106,53 +120,29 @@ describe('one of three managers that goes back to an earlier release', function 
   })
 
   it('takes part again with the release that the problem names', async () => {
-    await old.upgrade()
-    await allWell(old, 60_000)
+    await upgradeOld()
     const record = join(old.dataRoot, 'swarm/raft/release-min')
-    await eventually('its package can know', () => readFileSync(record, 'utf8') === `0.6.0\n${feature}\n`)
+    await eventually('its package can know', () => readFileSync(record, 'utf8') === `${currentRelease}\n\n`)
+    assert.deepEqual(await containerIds(old), containers)
+    assert.equal(await old.skep('service', 'exec', 'db', 'cat', '/data/rows'), 'row')
+  })
+
+  it('does not start when it is installed again after the last manager, and keeps its containers', async () => {
+    await startPrevious()
+    await waitForProblem()
+    assert.doesNotMatch(oldLog(), /this manager leads the /)
     assert.deepEqual(await containerIds(old), containers)
   })
 
-  it('stops at a snapshot, if the entry with the first use is compacted', async () => {
-    for (const host of [old, second, first]) await host.skep('swarm', 'leave', '--force')
-    await first.skep('swarm', 'init', '--advertise-addr', first.ipv4, '--dispatcher-heartbeat', '1s')
-    const { Version: version, Spec: spec } = await first.getJson<Swarm>('/swarm')
-    const compacting = { ...spec, Raft: { ...spec?.Raft, SnapshotInterval: 5, LogEntriesForSlowFollowers: 1 } }
-    assert.equal((await first.api('POST', `/swarm/update?version=${version?.Index}`, compacting)).status, 200)
-    const token = await first.skep('swarm', 'join-token', '-q', 'manager')
-    for (const host of [second, old]) await host.skep('swarm', 'join', '--token', token, `${first.ipv4}:2377`)
-    await allWell(old, 60_000)
-    await old.stop()
-    await useFeature()
-    const listSnapshots = (): string => readdirSync(join(first.dataRoot, 'swarm/raft/snap')).join()
-    for (const round of [1, 2, 3]) {
-      const before = listSnapshots()
-      await eventually('the leader takes a snapshot', async () => {
-        await first.skep('node', 'update', '--label-add', `round=${round}`, 'h1')
-        return listSnapshots() !== before
-      })
-    }
-    await downgrade('0.5.0', tooOld)
-    await waitForProblem()
-    await eventually(
-      'it does not start from an earlier snapshot',
-      () => /cannot change the role/.test(oldLog()),
-      slowly,
-    )
-    assert.doesNotMatch(oldLog(), /this manager leads the /)
-    await old.upgrade()
-    await allWell(old, 60_000)
-  })
-
   it('works on as a worker after the command that the problem prints', async () => {
-    await downgrade('0.5.0', tooOld)
     await followAdvice(first, await waitForProblem(), 'node-faults.ts: node demote', { naming: 'h3' })
     const isWell = async (): Promise<boolean> => (await old.skep('info', '-f', '{{.Swarm.Error}}')) === ''
     await eventually('it is a worker', isWell, slowly)
     await eventually('the problem has ended', async () => !/does not start/.test(await readDoctor()), slowly)
-    const create = 'service create -d --no-resolve-image --name web --constraint node.hostname==h3 --stop-signal KILL'
-    await first.skep(...create.split(' '), 'busybox', 'sleep', '10000')
-    await converged(first, 'web', 1)
+    assert.deepEqual(await containerIds(old), containers)
+    await first.skep('service', 'scale', '-d', 'db=2')
+    await converged(first, 'db', 2)
+    await assert.rejects(first.skep('node', 'promote', 'h3'), /cannot be a manager, because the managers run/)
   })
 
   it("does not restore the swarm's backup", async () => {
@@ -162,7 +152,37 @@ describe('one of three managers that goes back to an earlier release', function 
     await old.skep('swarm', 'leave')
     await assert.rejects(
       old.skep('swarm', 'init', '--from', backup, '--passphrase-file', passphrase),
-      /the backup is of skep 0\.6\.0, and this host runs 0\.5\.0/,
+      new RegExp(`the backup is of skep ${currentRelease}, and this host runs ${previousRelease}`),
     )
+  })
+
+  it('stops at a snapshot, if the entry that has closed the way back is compacted', async () => {
+    for (const host of [second, first]) await host.skep('swarm', 'leave', '--force')
+    await old.skep('swarm', 'init', '--advertise-addr', old.ipv4, '--dispatcher-heartbeat', '3s')
+    const { Version: version, Spec: spec } = await old.getJson<Swarm>('/swarm')
+    const compacting = { ...spec, Raft: { ...spec?.Raft, SnapshotInterval: 5, LogEntriesForSlowFollowers: 1 } }
+    assert.equal((await old.api('POST', `/swarm/update?version=${version?.Index}`, compacting)).status, 200)
+    for (const host of [first, second]) await joinSwarm(host, old, 'manager')
+    await allWell(first, 60_000)
+    await crashOld()
+    await createService('new', first)
+    const listSnapshots = (): string[] =>
+      [first, second].map((host) => readdirSync(join(host.dataRoot, 'swarm/raft/snap')).join())
+    for (const round of [1, 2, 3]) {
+      const before = listSnapshots()
+      await eventually('both managers take a snapshot', async () => {
+        await first.skep('node', 'update', '--label-add', `round=${round}`, 'h1')
+        return listSnapshots().every((names, at) => names !== before[at])
+      })
+    }
+    await startPrevious()
+    await waitForProblem()
+    await eventually(
+      'it does not start from an earlier snapshot',
+      () => /cannot change the role/.test(oldLog()),
+      slowly,
+    )
+    assert.doesNotMatch(oldLog(), /this manager leads the /)
+    await upgradeOld()
   })
 })

@@ -8,7 +8,8 @@ import { printLogs, startSwarm } from '../../lab/swarm.js'
 import { createCheapRepository } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
-import { earlierCommand, earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { tryEarlier } from '../../support/releases/run-earlier.js'
 import { skipBecause } from '../../support/skip.js'
 
 /** It serves once the test writes "serve" to `/dev/shm/go`, and does not stop while `/dev/shm/stay` exists. */
@@ -22,16 +23,13 @@ const ports = { deployed: 8081, restored: 8082, undone: 8083, tested: 8084, brok
 type Stack = keyof typeof ports
 const stacks = Object.keys(ports) as Stack[]
 
-describe('operations that 0.5.0 has begun, when its daemon is upgraded', function () {
+describe('operations that 0.6.0 has begun, when its daemon is upgraded', function () {
   this.timeout(300_000)
   let lab: Lab
   let host: LabHost
   let outcomes: Record<Stack, Outcome>
 
-  async function runEarlier(...args: string[]): Promise<Outcome> {
-    const [node = '', ...command] = await earlierCommand('0.5.0')
-    return host.run(node, [...command, '-H', `unix://${host.socketPath}`, ...args], { timeoutMs: 500_000 })
-  }
+  const runEarlier = (...words: string[]): Promise<Outcome> => tryEarlier('0.6.0', host, ...words)
   function deploy(stack: Stack, version: number): Promise<Outcome> {
     const web = {
       image: `app:${version}`,
@@ -80,9 +78,9 @@ describe('operations that 0.5.0 has begun, when its daemon is upgraded', functio
   }
 
   before(async function () {
-    if (!isInHistory('0.5.0')) skipBecause(this, 'the upgrade from 0.5.0 needs the git history: git fetch --unshallow')
+    if (!isInHistory('0.6.0')) skipBecause(this, 'the upgrade from 0.6.0 needs the git history: git fetch --unshallow')
     this.timeout(1_200_000)
-    lab = await startSwarm({ hosts: 1, managers: 1, daemon: await earlierDaemon('0.5.0') })
+    lab = await startSwarm({ hosts: 1, managers: 1, daemon: await earlierDaemon('0.6.0') })
     host = lab.host(1)
     const [repository, credentials] = [join(lab.folder, 'repository'), join(lab.folder, 'credentials')]
     await createCheapRepository(repository)

@@ -5,7 +5,8 @@ import { allWell } from '../../lab/faults.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
-import { earlierCommand, earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { runEarlier } from '../../support/releases/run-earlier.js'
 import { skipBecause } from '../../support/skip.js'
 import { quickService } from '../../support/sources/lab-forge.js'
 
@@ -31,8 +32,7 @@ describe("a project's paths that 0.5.0 has deployed from a clone with the umask 
     const web = quickService({ volumes: ['./conf:/conf', './data:/data', './dags:/dags'] })
     inClone(`mkdir conf data dags; echo '${JSON.stringify({ services: { web } })}' >compose.yml; echo data >.gitignore`)
     inClone('echo one >conf/a; echo seed >data/rows; touch dags/.gitkeep')
-    const [node = '', ...command] = await earlierCommand('0.5.0')
-    await host.runOk(node, [...command, '-H', `unix://${host.socketPath}`, ...deployWords(), '--yes'])
+    await runEarlier('0.5.0', host, ...deployWords(), '--yes')
     await inWeb('echo mine | tee /data/rows /dags/cache')
   })
   afterEach(async function () {
@@ -40,13 +40,13 @@ describe("a project's paths that 0.5.0 has deployed from a clone with the umask 
   })
   after(() => lab?.close())
 
-  it('stay as they are in the next deployments, before and after the upgrade', async () => {
+  it('keep their data through the upgrade and the next deployment, which needs no answer', async () => {
     const task = await taskOfWeb()
-    await host.skep(...deployWords())
     await host.upgrade()
     await allWell(host, 60_000)
-    await host.skep(...deployWords())
     assert.equal(await taskOfWeb(), task)
+    await host.skep(...deployWords())
+    assert.equal(await inWeb('cat /conf/a /data/rows /dags/cache'), 'one\nmine\nmine')
   })
 
   it('get later files, and keep their data', async () => {

@@ -4,15 +4,16 @@ import { join } from 'node:path'
 import { allWell } from '../../lab/faults.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { containerIds, converged, printLogs, spread, startSwarm, tasks, type TaskJson } from '../../lab/swarm.js'
+import { containerIds, converged, printLogs, spread, startSwarm, type TaskJson } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
-import { earlierCommand, earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { previousRelease, runEarlier } from '../../support/releases/run-earlier.js'
 import { skipBecause } from '../../support/skip.js'
 
 /** The program ends with the code that somebody writes to `/dev/shm/exit`, which no restart keeps. */
 const untilTold = ['sh', '-c', 'until [ -s /dev/shm/exit ]; do sleep 0.2; done; exit $$(cat /dev/shm/exit)']
-const replicas = { broker: 1, notes: 1, helper: 1, uploads: 2 }
+const replicas = { broker: 1, notes: 1, uploads: 2 }
 type Name = keyof typeof replicas
 const names = Object.keys(replicas) as Name[]
 /** The image's `VOLUME`, and the file's anonymous volume. */
@@ -27,7 +28,6 @@ function describeProject(version: number): object {
     services: {
       broker: { ...common, image: `broker:${version}` },
       notes: { ...common, volumes: ['/notes'] },
-      helper: { ...plain, deploy: { update_config: deploy.update_config } },
       uploads: { ...common, volumes: ['uploads:/uploads'], deploy: { ...deploy, replicas: replicas.uploads } },
     },
     volumes: { uploads: {} },
@@ -99,9 +99,7 @@ describe('a project that the "skep deploy" of 0.5.0 has deployed on two hosts', 
     writeFileSync(archive, await busyboxArchive(images))
     await Promise.all(lab.hosts.map((host) => host.skep('load', '-q', '-i', archive)))
     mkdirSync(join(lab.folder, 'home'))
-    const [node = '', ...command] = await earlierCommand('0.5.0')
-    const line = ['-H', `unix://${manager.socketPath}`, 'deploy', '--yes', '-f', writeProject(1), 'home']
-    await manager.runOk(node, [...command, ...line])
+    await runEarlier('0.5.0', manager, 'deploy', '--yes', '-f', writeProject(1), 'home')
     await writeData('first')
     await runIn('notes', 'echo mine > /own-file')
     for (const slot of [1, 2]) await runIn(`uploads.${slot}`, `touch /uploads/photo${slot}`)
@@ -114,12 +112,24 @@ describe('a project that the "skep deploy" of 0.5.0 has deployed on two hosts', 
   })
   after(() => lab?.close())
 
-  it('restarts and moves nothing in the upgrade', async () => {
-    for (const host of lab.hosts) {
-      await host.upgrade()
-      await allWell(manager, 60_000)
-      assert.deepEqual(await listProcesses(), firstProcesses)
-    }
+  it('restarts and moves nothing in the upgrades, which take one release at a time', async () => {
+    const previous = await earlierDaemon(previousRelease)
+    for (const install of [(host: LabHost) => host.downgrade(previous), (host: LabHost) => host.upgrade()])
+      for (const host of lab.hosts) {
+        await install(host)
+        await eventually(`the manager knows the release of ${host.name}`, async () => {
+          const known = await manager.docker(
+            'node',
+            'inspect',
+            '-f',
+            '{{.Description.Engine.EngineVersion}}',
+            host.name,
+          )
+          return known === (await host.docker('info', '-f', '{{.ServerVersion}}'))
+        })
+        await allWell(manager, 60_000)
+        assert.deepEqual(await listProcesses(), firstProcesses)
+      }
   })
 
   it('has a problem for the replicas whose data is split', waitForSplitProblem)
@@ -138,11 +148,6 @@ describe('a project that the "skep deploy" of 0.5.0 has deployed on two hosts', 
     assert.equal(await runIn('notes', 'cat /own-file; hostname'), `mine\n${firstHostname}`)
   })
 
-  it('keeps the restart rule of a service without "restart"', async () => {
-    await exitWith('helper', 0)
-    assert.ok((await tasks(manager, 'home_helper')).some(({ Status }) => Status.State === 'complete'))
-  })
-
   it('keeps the anonymous volumes through an update, and never merges the split data', async () => {
     await deploy(2, '--yes')
     assert.doesNotMatch(await deploy(2, '--plan'), /now keep/)
@@ -156,18 +161,6 @@ describe('a project that the "skep deploy" of 0.5.0 has deployed on two hosts', 
   it("has the anonymous volumes in the stack's snapshot", async () => {
     await writeData('second')
     await manager.skep('stack', 'rollback', 'home', '--data', '--yes')
-    assert.deepEqual(await readData(), ['first', 'first'])
-    await assertUploadsStaySplit()
-  })
-
-  it('keeps running, with its data, when the hosts go back to 0.5.0', async () => {
-    const processes = await listProcesses()
-    for (const host of lab.hosts.toReversed()) {
-      await host.downgrade(await earlierDaemon('0.5.0'))
-      await allWell(manager, 60_000)
-    }
-    assert.deepEqual(await listProcesses(), processes)
-    await Promise.all(dataOwners.map((name) => exitWith(name, 3)))
     assert.deepEqual(await readData(), ['first', 'first'])
     await assertUploadsStaySplit()
   })

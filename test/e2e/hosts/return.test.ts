@@ -11,7 +11,7 @@ import { earlierDaemon, isInHistory } from '../../support/releases/earlier-relea
 import { skipBecause } from '../../support/skip.js'
 
 /** Each test goes on with the swarm of the one before. */
-describe('two managers and a worker of 0.5.0 that are off for 400 days, and are then upgraded', function () {
+describe('two managers and a worker of 0.6.0 that are off for 400 days, and are then upgraded', function () {
   this.timeout(180_000)
   let lab: Lab
   let idsBefore: string
@@ -36,9 +36,9 @@ describe('two managers and a worker of 0.5.0 that are off for 400 days, and are 
 
   before(async function () {
     skipWithoutWallClock(this)
-    if (!isInHistory('0.5.0')) skipBecause(this, 'the upgrade from 0.5.0 needs the git history: git fetch --unshallow')
+    if (!isInHistory('0.6.0')) skipBecause(this, 'the upgrade from 0.6.0 needs the git history: git fetch --unshallow')
     this.timeout(600_000)
-    lab = await startSwarm({ hosts: 3, managers: 2, heartbeat: '1s', daemon: await earlierDaemon('0.5.0') })
+    lab = await startSwarm({ hosts: 3, managers: 2, heartbeat: '1s', daemon: await earlierDaemon('0.6.0') })
     idsBefore = await listIds()
     await lab.host(1).skep('node', 'update', '--label-add', 'disk=ssd', lab.host(3).name)
     const mount = ['--mount', 'src=data,dst=/data', '--constraint', 'node.labels.disk==ssd', '--restart-delay', '1s']

@@ -9,7 +9,7 @@ import { skipBecause } from '../../support/skip.js'
 import { followAdvice } from '../../support/advice.js'
 
 /** Each test goes on with the swarm of the one before. */
-describe('a manager and a worker of 0.4.0 that skip a release', function () {
+describe('a manager and a worker of 0.5.0 that skip a release', function () {
   this.timeout(180_000)
   let lab: Lab
   let manager: LabHost
@@ -18,9 +18,9 @@ describe('a manager and a worker of 0.4.0 that skip a release', function () {
   let firstTasks: string[]
 
   before(async function () {
-    if (!isInHistory('0.4.0')) skipBecause(this, 'a swarm of 0.4.0 needs the git history: git fetch --unshallow')
+    if (!isInHistory('0.5.0')) skipBecause(this, 'a swarm of 0.5.0 needs the git history: git fetch --unshallow')
     this.timeout(600_000)
-    old = await earlierDaemon('0.4.0')
+    old = await earlierDaemon('0.5.0')
     lab = await startSwarm({ hosts: 2, managers: 1, heartbeat: '1s', daemon: old })
     manager = lab.host(1)
     worker = lab.host(2)
@@ -68,7 +68,7 @@ describe('a manager and a worker of 0.4.0 that skip a release', function () {
 
   it('keep the upgraded worker out until it is back on its old package', async () => {
     await worker.upgrade()
-    await waitForError(worker, /runs a release before skep 0\.5\.0.*install 0\.5\.0 on all nodes first/)
+    await waitForError(worker, /runs a release before skep 0\.6\.0.*install 0\.6\.0 on all nodes first/)
     await waitForWorker('disconnected')
     await assertNothingIsLost()
     await worker.downgrade(old)
@@ -78,7 +78,7 @@ describe('a manager and a worker of 0.4.0 that skip a release', function () {
 
   it('do not start the upgraded manager, whose state the old package still reads', async () => {
     await manager.upgrade()
-    await assert.rejects(manager.docker('node', 'ls'), /does not work with h2 \(0\.4\.0\).*Install skep 0\.5\.0 on all/)
+    await assert.rejects(manager.docker('node', 'ls'), /does not work with h2 \(0\.5\.0\).*Install skep 0\.6\.0 on all/)
     assert.match(readFileSync(manager.logPath, 'utf8'), /does not work with h2/)
     await manager.downgrade(old)
     await waitForWorker('ready')
@@ -93,9 +93,9 @@ describe('a manager and a worker of 0.4.0 that skip a release', function () {
       'release-check.ts: swarm init --force-new-cluster',
     )
     await waitForWorker('disconnected')
-    await waitForError(worker, /runs skep 0\.4\.0, but this swarm needs 0\.5\.0 or later: install/)
+    await waitForError(worker, /runs skep 0\.5\.0, but this swarm needs 0\.6\.0 or later: install/)
     await eventually('it is a problem', async () =>
-      /h2 runs skep 0\.4\.0/.test((await manager.trySkep('doctor')).stdout),
+      /h2 runs skep 0\.5\.0/.test((await manager.trySkep('doctor')).stdout),
     )
     await manager.restart()
     await waitForWorker('disconnected')
@@ -121,10 +121,10 @@ describe('a manager and a worker of 0.4.0 that skip a release', function () {
       host.skep('swarm', 'join', '--token', await to.skep('swarm', 'join-token', '-q', 'worker'), `${to.ipv4}:2377`)
     await worker.skep('swarm', 'leave')
     await worker.downgrade(old)
-    await assert.rejects(join(worker, manager), /this node runs skep 0\.4\.0, but/)
+    await assert.rejects(join(worker, manager), /this node runs skep 0\.5\.0, but/)
     await worker.skep('swarm', 'init', '--advertise-addr', worker.ipv4)
     await manager.skep('swarm', 'leave', '--force')
-    await assert.rejects(join(manager, worker), /runs a release before skep 0\.5\.0/)
+    await assert.rejects(join(manager, worker), /runs a release before skep 0\.6\.0/)
     assert.equal(await worker.docker('node', 'ls', '--format', '{{.Hostname}}'), worker.name)
   })
 

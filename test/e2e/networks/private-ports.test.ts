@@ -7,19 +7,20 @@ import type { LabHost } from '../../lab/lab-host.js'
 import { printLogs, startSwarm } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { runEarlier } from '../../support/releases/run-earlier.js'
 import { skipBecause } from '../../support/skip.js'
 import { ask, loadNetworkImages } from './network-support.js'
 
-describe('private ports, while a swarm is upgraded from 0.5.0', function () {
+describe('private ports, while a swarm is upgraded from 0.6.0', function () {
   this.timeout(180_000)
   let lab: Lab
   let manager: LabHost
   let worker: LabHost
 
   before(async function () {
-    if (!isInHistory('0.5.0')) skipBecause(this, 'the upgrade from 0.5.0 needs the git history: git fetch --unshallow')
+    if (!isInHistory('0.6.0')) skipBecause(this, 'the upgrade from 0.6.0 needs the git history: git fetch --unshallow')
     this.timeout(600_000)
-    lab = await startSwarm({ hosts: 2, managers: 1, daemon: await earlierDaemon('0.5.0') })
+    lab = await startSwarm({ hosts: 2, managers: 1, daemon: await earlierDaemon('0.6.0') })
     ;[manager, worker] = [lab.host(1), lab.host(2)]
     await loadNetworkImages(lab)
   })
@@ -36,8 +37,8 @@ describe('private ports, while a swarm is upgraded from 0.5.0', function () {
     )
     return path
   }
-  /** The task runs on the worker. Returns what the command has said. */
-  const deploy = async (first: string, ...flags: string[]): Promise<string> => {
+  /** The task runs on the worker. */
+  const deployWords = (first: string, ...flags: string[]): string[] => {
     const file = writeFile('db', {
       deploy: { placement: { constraints: ['node.role==worker'] } },
       ports: [
@@ -49,15 +50,11 @@ describe('private ports, while a swarm is upgraded from 0.5.0', function () {
         { published: 9001, target: 80, mode: 'host', allow: [lab.outside.ipv4] },
       ],
     })
-    const { code, stdout, stderr } = await manager.trySkep(
-      'stack',
-      'deploy',
-      '--resolve-image=never',
-      ...flags,
-      '-c',
-      file,
-      'db',
-    )
+    return ['stack', 'deploy', '--resolve-image=never', ...flags, '-c', file, 'db']
+  }
+  /** Returns what the command has said. */
+  const deploy = async (first: string, ...flags: string[]): Promise<string> => {
+    const { code, stdout, stderr } = await manager.trySkep(...deployWords(first, ...flags))
     assert(code === 0 || flags.includes('--plan'), stdout + stderr)
     return stdout + stderr
   }
@@ -92,7 +89,7 @@ describe('private ports, while a swarm is upgraded from 0.5.0', function () {
   }
 
   it('open under the older leader', async () => {
-    assert.doesNotMatch(await deploy('8080:80', '--detach=false'), /is closed/)
+    assert.doesNotMatch(await runEarlier('0.6.0', manager, ...deployWords('8080:80', '--detach=false')), /is closed/)
     await assertPortsAsDeployed()
   })
 

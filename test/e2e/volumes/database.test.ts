@@ -32,7 +32,7 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
   let other: LabHost
 
   before(async () => {
-    const daemon = isInHistory('0.5.0') ? await earlierDaemon('0.5.0') : undefined
+    const daemon = isInHistory('0.6.0') ? await earlierDaemon('0.6.0') : undefined
     lab = await startSwarm({ hosts: 3, managers: 3, heartbeat: '1s', daemon })
     const first = lab.host(1)
     const archive = join(lab.folder, 'postgres.tar')
@@ -108,8 +108,8 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
       { timeoutMs: 60_000 },
     )
 
-  it('keeps running through an upgrade from 0.5.0, host by host', async function () {
-    if (!isInHistory('0.5.0')) skipBecause(this, 'the upgrade from 0.5.0 needs the git history: git fetch --unshallow')
+  it('keeps running through an upgrade from 0.6.0, host by host', async function () {
+    if (!isInHistory('0.6.0')) skipBecause(this, 'the upgrade from 0.6.0 needs the git history: git fetch --unshallow')
     const before = await database()
     const leader = await leaderOf(lab, home)
     for (const host of [...lab.hosts.filter((one) => one !== leader), leader]) {
