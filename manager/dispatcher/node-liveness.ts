@@ -138,7 +138,7 @@ export class NodeLiveness {
   async refuseOutdated(nodeId: string, description: NodeDescription): Promise<StatusError> {
     const { store, sessions, updates, log } = this.deps
     const reason = refusalMessage(description.engineVersion)
-    // Not `conflict`: a node of 0.2.0 would conclude that it is a copy of another host, and remove its tasks.
+    // Not `conflict`: that tells a node that it is a copy of another host, and it would remove its tasks.
     const refusal = new StatusError('forbidden', reason)
     const status = store.view().get('node', nodeId)?.status
     if (status?.message !== reason) log.error(`cannot accept a node: ${reason}`, { node: nodeId })

@@ -36,7 +36,7 @@ interface BuildRecord extends BuildDescription {
   /** The answer to the client. */
   response: Readonly<Record<string, string>>
   steps: { total: number; completed: number; cached: number }
-  /** Records of earlier releases have none. */
+  /** Absent if no trace was recorded. */
   spans?: readonly Span[]
   statements: readonly Statement[]
   pinned: boolean

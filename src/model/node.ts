@@ -91,7 +91,7 @@ export interface NodeDescription {
   encryptionProblem?: string
   /** Its keys for encrypted networks. Absent while it is on none. */
   encryption?: NodeEncryption
-  /** The number of the newest field of containers that it knows. */
+  /** The number of the newest field of containers that it knows. Only a leader of the previous release reads it. */
   containerFieldMax?: number
   /** Its storage drivers for cluster volumes. */
   csi?: { drivers: CsiDriver[] }

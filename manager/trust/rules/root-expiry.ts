@@ -1,11 +1,6 @@
 import { authorityLevel, describeExpiry } from '#model/monitoring/expiry.js'
 import type { Fault } from '#model/monitoring/problem.js'
-import { lastToEnd, readDated, type DatedCertificate } from '#pki/certificate-dates.js'
-import type { ReadTx } from '../../store/store.js'
-
-export function swarmRootEndMs(tx: ReadTx): number {
-  return lastToEnd(readDated(tx.list('cluster')[0]?.rootCa.certPem ?? ''))?.notAfterMs ?? Infinity
-}
+import { type DatedCertificate } from '#pki/certificate-dates.js'
 
 /** The words for a root of the nodes that ends soon. The leader and each node use the same. */
 export function judgeSwarmRoot(

@@ -37,7 +37,7 @@ function parsePaths(text: string, label: string, parseValue: typeof parseOff): M
   )
 }
 
-const option = { on: 'service', since: '0.5.0', isNotInherited: true } as const
+const option = { on: 'service', isNotInherited: true } as const
 const scheduleOption = {
   ...option,
   parse: parseBackupSchedule,
@@ -75,7 +75,6 @@ export const backupSettings = {
 
   hourlySnapshots: declareSetting({
     ...option,
-    // An older leader takes no hourly snapshots anyway.
     label: 'skep.snapshot.hourly',
     help: "`off` leaves the service's stack without hourly snapshots; set by `hourly` in the file's `x-snapshot`",
     parse: parseOff,

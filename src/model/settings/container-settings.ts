@@ -58,7 +58,6 @@ export const containerSettings = {
     help: '[blocks images](../advanced/scanning.md#block-vulnerable-images) with vulnerabilities of this severity or higher',
     parse: (text, label) => parseSeverity(text, ` in the label ${label}`),
     respell: lowerCase,
-    acceptsWrongValue: true,
     lost: (old, next) =>
       old && (!next || severities.indexOf(next) > severities.indexOf(old)) ? [`the vulnerability limit ${old}`] : [],
   }),

@@ -1,8 +1,6 @@
 import { declareSetting, parseWord } from './setting.js'
 import { lowerCase } from './spelling.js'
 
-export const failoverSince = '0.6.0'
-
 /** The setting that a file's `x-failover` gives to its services. */
 export const failoverSettings = {
   mode: declareSetting({

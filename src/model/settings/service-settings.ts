@@ -83,7 +83,6 @@ export const serviceSettings = {
     on: 'service',
     help: '`port` or `started`: when a task [is ready](../guides/services.md#when-a-task-is-ready)',
     parse: (text, label) => parseWord(text, label, 'readiness', ['port', 'started']),
-    // An older node starts the task as it always has, which is better than not at all.
     isNotInherited: true,
   }),
 
@@ -175,7 +174,6 @@ export const serviceSettings = {
       if (text === 'local') return text
       throw invalid(`invalid value ${JSON.stringify(text)} of the label ${label}: use local, or leave the label out`)
     },
-    acceptsWrongValue: true,
     flag: { name: 'prefer-local', help: 'Prefer tasks on the node that received the connection', sets: 'local' },
     warn: (_, { endpoint }) =>
       endpoint?.mode === 'dnsrr'
@@ -208,7 +206,6 @@ export const serviceSettings = {
     on: 'service',
     help: 'the addresses and allowed subnets of its [private ports](../guides/networks.md#keep-a-port-private)',
     parse: parsePrivatePorts,
-    // Older releases have deployed these ports too, so the tasks keep running. Older managers and nodes keep the ports closed.
     isNotInherited: true,
     check: checkPrivatePorts,
   }),

@@ -24,7 +24,7 @@ export interface Setting<Value = unknown> extends DeclaredLabel {
   parse(text: string, label: string): Value
   /** Turns what people type into the stored spelling. See `spelling.ts`. */
   respell?(text: string): string
-  /** A wrong value gets a warning instead of a refusal, because earlier releases have accepted it. */
+  /** A wrong value gets a warning instead of a refusal, because another check refuses it where it has an effect. */
   acceptsWrongValue?: true
   flag?: SettingFlag
   /** A key of services in Compose files. It takes what the flag takes. */

@@ -6,7 +6,7 @@ const lengthMax = 200
 export interface SettingsLabel<T> {
   /** Throws `invalid` with the value and the right form. */
   parse: (text: string) => T
-  /** A malformed value gives no settings: managers of 0.1.0 stored any text under the label's name. */
+  /** A malformed value gives no settings. The admission refuses a new one, and reports a stored one. */
   tryParse: (text: string) => T | undefined
 }
 

@@ -3,8 +3,8 @@ import { parseDuration } from '#base/values.js'
 import { replaceOptionValues } from '../http/http-route-text.js'
 
 /*
- * People type `1d` or `70 %`, which nodes of older releases cannot read. Such values are rewritten where they enter, to `24h`
- * and `70%`, so a stored label has one meaning on every node. Text that a parser reads, or that cannot be understood, stays
+ * People type `1d` or `70 %`. Such values are rewritten where they enter, to `24h`
+ * and `70%`, so that a value has one stored spelling. Text that a parser reads, or that cannot be understood, stays
  * as it is.
  */
 

@@ -71,7 +71,6 @@ export const volumeSettings = {
     on: 'volume',
     help: 'how long a [backup or copy](restores.md#how-a-copy-is-made) may pause containers',
     parse: (text) => parseMaxPauseMs(text),
-    acceptsWrongValue: true,
   }),
 
   copies: declareSetting({
