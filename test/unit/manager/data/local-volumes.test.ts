@@ -9,7 +9,7 @@ import type { Control } from '#model/control.js'
 import type { VolumeData, VolumeKind, VolumeReport } from '#model/data/volume-location.js'
 import type { Node } from '#model/node.js'
 import { questions } from '#model/questions/questions.js'
-import { oldestRelease } from '#model/release.js'
+import { currentRelease } from '#model/release.js'
 import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
@@ -402,7 +402,7 @@ describe('a service with a local volume', () => {
     async function haveVolumes(byNode: Record<string, string[]>): Promise<void> {
       for (const id of ['n1', 'n2', 'n3'])
         await change(id, ({ description }) => ({
-          description: { ...must(description, 'it is described'), engineVersion: oldestRelease },
+          description: { ...must(description, 'it is described'), engineVersion: currentRelease },
         }))
       const askNode: Control['askNode'] = async (id, _, body, signal) => {
         const present = byNode[id]
