@@ -24,7 +24,7 @@ describe('the default volumes of a project', function () {
   const listVolumes = async (): Promise<string[]> => (await host.skep('volume', 'ls', '-q')).split('\n').sort()
   const read = (): Promise<string> => inApp('cat /data/rows /app/node_modules/cache /app/node_modules/lib/*')
   function writeCompose(mark: string): void {
-    const app = quickService({ image: 'app', volumes: ['/app/node_modules'] })
+    const app = quickService({ image: 'app', restart: 'on-failure', volumes: ['/app/node_modules'] })
     const changed = quickService({ image: 'app', environment: { MARK: mark } })
     writeFileSync(file(), JSON.stringify({ services: { app, changed } }))
   }

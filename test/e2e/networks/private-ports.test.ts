@@ -102,6 +102,17 @@ describe('private ports, while a swarm is upgraded from 0.6.0', function () {
     assert.match(await manager.skep('service', 'inspect', 'db_web'), /"skep.ingress.proxy-protocol.5433": "v2"/)
   })
 
+  it('are the same to this command', async () => {
+    assert.match(await deploy('8080:80', '--plan'), /^Nothing to do/)
+  })
+
+  it('can still be added by the earlier command', async () => {
+    await runEarlier('0.6.0', manager, 'service', 'update', '-d', '--publish-add', '127.0.0.1:7000:80', 'db_web')
+    await reaches(manager, [5432, 7000, 8080], [8080, 9000], [8080])
+    await manager.skep('service', 'update', '-d', '--publish-rm', '127.0.0.1:7000:80', 'db_web')
+    await assertPortsAsDeployed()
+  })
+
   it("stay private through Docker's client", async () => {
     await manager.docker('service', 'update', '-d', '--force', '--publish-add', '7000:80', 'db_web')
     await reaches(worker, [5432, 7000, 8080], [7000, 8080, 9000, 9001], [7000, 8080])
