@@ -55,6 +55,7 @@ export function specDifferences(
   for (const key of new Set([...Object.keys(a), ...Object.keys(b)])) {
     if (deepEqual(a[key], b[key])) continue
     const named = nameDifferences(namesOf(old)[key], namesOf(next)[key])
+    if (key === 'Mounts') named.push(...tmpfsDifferences(old, next))
     const [before, after] = [old, next].map((spec) => valuesOf(spec)[key])
     found.push(...(named.length > 0 ? named : before && after ? keyDifferences(key, before, after) : [words(key)]))
   }
@@ -66,6 +67,16 @@ export function specDifferences(
 function describeMount(mount: MountSpec): string {
   const source = showSlot(shownSourceOf(mount))
   return `${isShippedMount(mount) ? 'shipped' : mount.type} ${source && `${source} at `}${filledTargetOf(mount) ?? mount.target}`
+}
+
+/** `options of tmpfs /run` */
+function tmpfsDifferences(old: ServiceSpec, next: ServiceSpec): string[] {
+  const listTmpfs = ({ task }: ServiceSpec): MountSpec[] =>
+    task.container?.mounts.filter(({ type }) => type === 'tmpfs') ?? []
+  const before = new Map(listTmpfs(old).map((mount) => [mount.target, mount]))
+  const changed = listTmpfs(next).filter((mount) => !deepEqual(before.get(mount.target) ?? mount, mount))
+  const targets = changed.map(({ target }) => target)
+  return targets.length === 0 ? [] : [`options of tmpfs ${listSome(targets, namedMax)}`]
 }
 
 /** `./nginx.conf has changed` */

@@ -84,7 +84,7 @@ describe('a Compose file in a stack with the defaults', () => {
     await turnOn()
     const file = `old: ${keys}, fresh: ${keys}`
     const { stdout } = await skep('stack deploy --plan --resolve-image never -c - homepage', `services: {${file}}`)
-    assert.match(stdout, /^old: .*restart policy.* \(restarts 1 task/m)
+    assert.match(stdout, /^old: .*options of tmpfs \/run and \/tmp.*restart policy.* \(restarts 1 task/m)
     assert.match(await deploy(file), /homepage_old gets skep's socket in place of/)
     const [old, fresh] = ['old', 'fresh'].map((name) => ({ ...service(name).spec.task, networks: [] }))
     assert.deepEqual(old, fresh)
