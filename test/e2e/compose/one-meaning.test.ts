@@ -71,6 +71,9 @@ for (const release of releases)
       const { Spec: spec } = await host.getJson<Service>(`/services/${stack}_${key}`)
       const text = JSON.stringify(spec, (name, value: unknown) => {
         if (['ConfigID', 'FixedImage'].includes(name)) return undefined
+        // 0.1.0 has pinned no local image, and a service with data keeps the image that it has until somebody pulls.
+        if (release === '0.1.0' && name === 'Skep' && Object.keys(value as object).join() === 'FixedImage')
+          return undefined
         if (name === 'Networks') return (value as { Aliases: string[] }[]).map(({ Aliases }) => Aliases)
         if (name !== 'Mounts') return value
         return (value as { Type: string; Target: string }[])
