@@ -109,7 +109,7 @@ describe('private ports, while a swarm is upgraded from 0.6.0', function () {
   it('can still be added by the earlier command', async () => {
     await runEarlier('0.6.0', manager, 'service', 'update', '-d', '--publish-add', '127.0.0.1:7000:80', 'db_web')
     await reaches(manager, [5432, 7000, 8080], [8080, 9000], [8080])
-    await manager.skep('service', 'update', '-d', '--publish-rm', '127.0.0.1:7000:80', 'db_web')
+    await deploy('8080:80', '--detach=false')
     await assertPortsAsDeployed()
   })
 

@@ -165,7 +165,7 @@ function editHosts(
 
 /**
  * A port replaces one with the same numbers and address, or a public one. A private port is never replaced by a public one:
- * the managers refuse the two together.
+ * the two together are refused.
  */
 function editPorts(current: readonly PublishedPortJson[], flags: UpdateFlagValues): PublishedPortJson[] {
   const removed = flags['publish-rm'].flatMap(parsePublish)
