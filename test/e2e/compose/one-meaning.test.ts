@@ -9,7 +9,8 @@ import type { LabHost } from '../../lab/lab-host.js'
 import { containerIds, converged, printLogs, startSwarm } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
-import { earlierCommand, earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { runEarlier } from '../../support/releases/run-earlier.js'
 import { skipBecause } from '../../support/skip.js'
 import { quickService } from '../../support/sources/lab-forge.js'
 
@@ -86,7 +87,6 @@ for (const release of releases)
     before(async function () {
       if (!isInHistory(release)) skipBecause(this, `a node of ${release} needs the git history: git fetch --unshallow`)
       this.timeout(600_000)
-      const [node = '', ...program] = await earlierCommand(release)
       lab = await startSwarm({ hosts: 1, managers: 1, daemon: await earlierDaemon(release) })
       host = lab.host(1)
       file = join(lab.folder, 'project', 'compose.yml')
@@ -96,7 +96,7 @@ for (const release of releases)
       writeFileSync(archive, await busyboxArchive([image]))
       await host.docker('load', '-q', '-i', archive)
       const words = hasDeploy(release) ? ['deploy', '-f', file] : ['stack', 'deploy', '-c', file]
-      await host.runOk(node, [...program, '-H', `unix://${host.socketPath}`, ...words, 'old'])
+      await runEarlier(release, host, ...words, 'old')
       await converged(host, 'old_side', 1)
       const [task] = await converged(host, 'old_app', 1)
       const write = 'for dir in /store /store/inner /cache; do printf "$dir," >$dir/rows; done'
