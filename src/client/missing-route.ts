@@ -8,7 +8,7 @@ export function explainMissingRoute(thrown: unknown, method: string, path: strin
   if (errorCodeOf(thrown) !== 'no-route' || !path.startsWith('/skep/')) return thrown
   return new StatusError(
     'unsupported',
-    `this daemon is Docker's engine or another release of skep: it lacks ${method} ${path}. "skep version" shows which. For Docker's engine, use the docker command, or move to skep with "skep migrate"`,
+    `this daemon is Docker's engine or another release of skep: it lacks ${method} ${path}. For Docker's engine, use the docker command, or move to skep with "skep migrate"`,
     { cause: thrown, errorCode: 'no-route' },
   )
 }

@@ -100,7 +100,7 @@ export class HostCopies {
   listStamps(): HeldStamp[] {
     const { volumes, standbys } = this.deps
     const copied = standbys.list().flatMap(({ key: standbyId, value: { good } }) =>
-      (good?.volumes ?? []).map(({ name: volume, createdMs, stamp = '' }) => ({
+      (good?.volumes ?? []).map(({ name: volume, createdMs, stamp }) => ({
         volume,
         createdMs,
         stamp,

@@ -38,7 +38,7 @@ export async function supplyReadPaths(
     .flatMap((one) => one.data)
     .filter((one) => !supply.groups.some(({ snapshotId }) => snapshotId === one.snapshotId))
   const written = [...listSavedPaths(data), ...supply.parts.flatMap(({ names }) => names)]
-  const read = listSavedPaths([...supply.groups, ...backups.flatMap(({ readOnlyData = [] }) => readOnlyData)])
+  const read = listSavedPaths([...supply.groups, ...backups.flatMap(({ readOnlyData }) => readOnlyData)])
   const jobs = supply.groups.flatMap((group) => chooseNodes(view, group, supply).map((node) => ({ group, node })))
   const isAtHome = ({ group, node }: (typeof jobs)[number]): boolean => group.nodeId === node.id
   const notes: string[] = []

@@ -23,13 +23,13 @@ export async function deployStack(
   file: StackFile,
   options: DeployOptions,
 ): Promise<Deployed | number> {
-  // The first request that needs the managers' release comes only after the builds.
-  await context.api.checkRelease()
   warnOfFile(context, file)
   // A pipe whose first command has failed gives an empty file.
   if (options.prune && file.locations.size === 0)
     throw invalid(`the Compose file is empty, so --prune would remove all of ${stack}: for that, use "skep stack rm"`)
   checkServiceCount(Object.keys(file.services).length)
+  // The first request that needs the managers' release comes only after the builds.
+  await context.api.checkRelease()
   const { ifPlan } = options
   await using builds = new StackBuilds(context, stack)
   if (ifPlan !== undefined && !options.build) await builds.takeFromPlan(withImageNames(file, stack), ifPlan)

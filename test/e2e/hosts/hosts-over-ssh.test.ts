@@ -8,6 +8,7 @@ import { installPackage } from '#cli/hosts/install.js'
 import { RemoteHost } from '#cli/hosts/remote-host.js'
 import { currentRelease } from '#model/release.js'
 import { systemClock } from '#sys/system-clock.js'
+import { powerCut } from '../../lab/faults.js'
 import { converged, printLogs } from '../../lab/swarm.js'
 import { Lab } from '../../lab/lab.js'
 import { builtDaemon, environment, type LabHost } from '../../lab/lab-host.js'
@@ -17,7 +18,7 @@ import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
 import { eventually } from '../../support/eventually.js'
 import { skipBecause, skipWithout } from '../../support/skip.js'
-import { followAdvice, type Terminal } from '../../support/advice.js'
+import { findCommands, followAdvice, type Terminal } from '../../support/advice.js'
 import type { Outcome } from '../../lab/run-program.js'
 
 describe('bare hosts, managed over ssh', function () {
@@ -219,8 +220,8 @@ describe('bare hosts, managed over ssh', function () {
     const [upgraded = '', failed = '', ...others] = restarted
     assert.deepEqual(others, [])
     assert.match(said, new RegExp(`Backed up [^]*Stopped at ${failed}: [^]*Not changed yet: h4, h\\d.\nFind the cause`))
-    const [finish = '', back = ''] = [/^To finish, .*/m, /^To go back, .*/m].map((line) => line.exec(said)?.[0])
-    await followAdvice(onLaptop, back, 'advice.ts: swarm upgrade --package')
+    const [finish = [], back = []] = findCommands(said.slice(said.indexOf('To finish')))
+    await laptop(0, ...back)
     assert.deepEqual(restarted, [upgraded, failed, failed, upgraded])
     assert.deepEqual(
       await listNodes('{{.EngineVersion}} {{.Status}}'),
@@ -234,7 +235,7 @@ describe('bare hosts, managed over ssh', function () {
       await laptop(1, 'swarm', 'upgrade', newer, '--timeout=1s'),
       /Nothing was changed.*\n {2}service broken: it runs 0 of 1 tasks/,
     )
-    await followAdvice(onLaptop, finish, 'advice.ts: swarm upgrade --package', { add: ['--allow-degraded=broken'] })
+    await laptop(0, ...finish, '--allow-degraded=broken')
     await lab.host(1).skep('service', 'rm', 'broken')
     // The worker comes before the last manager.
     assert.deepEqual([restarted.length, restarted.indexOf('h4')], [8, 6])
@@ -265,12 +266,16 @@ describe('bare hosts, managed over ssh', function () {
     await lab.host(4).downgrade(await earlierDaemon('0.6.0'))
     const hasRows = (row: string) => async () => (await listNodes('{{.EngineVersion}} {{.Status}}')).includes(row)
     await eventually('it has gone back', hasRows('h4 0.6.0 Ready'))
-    await lab.host(4).stop()
-    await eventually('it is down', hasRows('h4 0.6.0 Down'), { timeoutMs: 400_000, everyMs: 1_000 })
+    await powerCut(lab, lab.host(4))
+    await eventually('it is down', hasRows('h4 0.6.0 Down'), { timeoutMs: 120_000, everyMs: 1_000 })
     assert.match(await laptop(0, 'swarm', 'upgrade', newer), /except those that are down: h4\. Run this command again/)
     await lab.host(4).restart()
     await eventually('it is back', hasRows('h4 0.6.0 Ready'))
-    assert.match(await laptop(0, 'swarm', 'upgrade', newer), /^Upgrading h4 to[^]*All nodes run skep \S+\.\n/m)
+    const relabel = ['service', 'update', '-d', '--label-add=a=b', 'web']
+    const refusal = await laptop(1, ...relabel)
+    const said = await followAdvice(onLaptop, refusal, 'releases.ts: swarm upgrade', { add: [newer] })
+    assert.match(said, /^Upgrading h4 to[^]*All nodes run skep \S+\.\n/m)
+    await laptop(0, ...relabel)
   })
 
   it('changes no host for a package that skips a release', async () => {

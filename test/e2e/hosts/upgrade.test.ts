@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { messageOf } from '#base/errors.js'
+import type * as clientLibrary from '#library/main.js'
 import { currentRelease } from '#model/release.js'
 import { allWell, leaderOf } from '../../lab/faults.js'
 import type { Lab } from '../../lab/lab.js'
@@ -212,8 +213,8 @@ describe(`a stack under a writer, on two managers and a worker that are upgraded
 
   it('is rolled back to the revision of the previous release by a program with the previous library', async () => {
     const library = join(dirname((await earlierCommand(previous))[1] ?? ''), 'client.mjs')
-    const { connect } = (await import(library)) as typeof import('#library/main.js')
-    await (await connect({ host: `unix://${leader.socketPath}` })).stacks.rollback('shop')
+    const { connect } = (await import(library)) as typeof clientLibrary
+    await connect({ host: `unix://${leader.socketPath}` }).stacks.rollback('shop')
     await eventually('it runs', async () => (await readWord()) === 'first', { timeoutMs: 60_000 })
   })
 

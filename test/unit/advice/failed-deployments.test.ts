@@ -9,8 +9,14 @@ import { noAnswers } from '#test/support/cluster/asked-nodes.js'
 import { answerSnapshots } from '#test/support/data/snapshot-answers.js'
 import { AdvisedSwarm } from './advised-swarm.js'
 
+/** The command sees the defaults of these stacks only after their first deployment, so the file names the restart rule. */
+const deployed = { deploy: { restart_policy: { condition: 'on-failure' } } }
 const shop = (web: string, worker: string, more: object = {}): object => ({
-  services: { web: { image: web, volumes: ['uploads:/uploads'] }, worker: { image: worker }, ...more },
+  services: {
+    web: { image: web, volumes: ['uploads:/uploads'], ...deployed },
+    worker: { image: worker, ...deployed },
+    ...more,
+  },
   volumes: { uploads: {} },
 })
 

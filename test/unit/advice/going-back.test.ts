@@ -124,6 +124,7 @@ describe('the verdict on going back', function () {
 
   it('names a failed migration and its snapshot although the site answers', async () => {
     const shop = (image: string): Services => ({ db, migrate: { image }, web: { image: 'web:1', ...afterMigration } })
+    await deploy(shop('job:1'))
     await giveDefaults()
     await deploy(shop('job:1'))
     const report = await deploy(shop('bad:1'), 1)

@@ -6,7 +6,7 @@ import { upgradeService } from '#model/upgrade/service-row.js'
 import type { Control } from '#model/control.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
 import { questions } from '#model/questions/questions.js'
-import { oldestRelease } from '#model/release.js'
+import { currentRelease } from '#model/release.js'
 import type { Service, ServiceSpec, UpdateConfig } from '#model/service.js'
 import { isAsleep } from '#model/services/sleep.js'
 import type { Task } from '#model/task.js'
@@ -60,7 +60,7 @@ class Swarm implements AsyncDisposable {
   static async with(over: Partial<ServiceSpec> = {}): Promise<Swarm> {
     const swarm = new Swarm(await TestManager.lead(0))
     const node = testNode('n1')
-    const description = { ...node.description!, engineVersion: oldestRelease }
+    const description = { ...node.description!, engineVersion: currentRelease }
     await swarm.manager.store.update((tx) => tx.create('node', { ...node, description }))
     await swarm.control.createService(serviceSpec('api', onFailure('rollback')))
     await swarm.control.createService(serviceSpec('web', { ...withImage('v1'), ...over }))

@@ -63,7 +63,6 @@ describe('the gRPC server and client', () => {
       if (ref === 'defect') throw new TypeError('a defect')
       if (ref in ErrorKind) throw new StatusError(ref as ErrorKind, `ünusual ${ref}\nsentence`)
       if (ref === 'coded') throw new StatusError('invalid', 'any words', { errorCode: 'secret-kept' })
-      if (ref === 'old') throw new StatusError('invalid', 'secret a is kept, because it opens backups')
       if (ref === 'not-applied') throw new NotAppliedError('this manager does not lead')
       return { ref }
     },
@@ -211,8 +210,7 @@ describe('the gRPC server and client', () => {
       )
     }
     await assert.rejects(echo({ ref: 'not-applied' }), (thrown) => thrown instanceof NotAppliedError)
-    for (const ref of ['coded', 'old'])
-      await assert.rejects(echo({ ref }), { kind: 'invalid', errorCode: 'secret-kept' })
+    await assert.rejects(echo({ ref: 'coded' }), { kind: 'invalid', errorCode: 'secret-kept' })
     await assert.rejects(echo({ ref: 'defect' }), { kind: 'internal', message: 'a defect' })
     await assert.rejects(
       async () => {

@@ -18,6 +18,7 @@ import { dispatcherService, type WakeServiceRequest } from '#wire/services/dispa
 import { logBrokerService, type PublishLogsMessage } from '#wire/services/logbroker-service.js'
 import type { CallContext } from '#wire/service-table.js'
 import { clientOf } from '#wire/transport.js'
+import { upgradeRow } from '#model/upgrade/upgrade-row.js'
 import { eventually } from '../../support/eventually.js'
 import { anyConfig, anyNetwork, anyService, anyTask } from './arbitraries.js'
 import { testCluster, type TestCluster } from './test-cluster.js'
@@ -38,9 +39,9 @@ class FakeLeadership implements Leadership {
   }
 }
 
-const [service] = fc.sample(anyService, { numRuns: 1, seed: 1 })
+const [service] = fc.sample(anyService, { numRuns: 1, seed: 1 }).map((row) => upgradeRow('service', row))
 const [network] = fc.sample(anyNetwork, { numRuns: 1, seed: 1 })
-const tasks = fc.sample(anyTask, { numRuns: 450, seed: 1 })
+const tasks = fc.sample(anyTask, { numRuns: 450, seed: 1 }).map((row) => upgradeRow('task', row))
 const configs = fc
   .sample(anyConfig, { numRuns: 6, seed: 1 })
   .map((config) => ({ ...config, spec: { ...config.spec, data: new Uint8Array(700_000) } }))
@@ -128,7 +129,7 @@ describe('calls to the leader', () => {
     await assert.rejects(refused.getService('web'), { kind: 'forbidden' })
   })
 
-  it('bring the actor to the leader, and its warnings back, in a form that older managers read', async () => {
+  it('bring the actor to the leader, and its warnings back', async () => {
     const leading = await manager('m1', {
       createService: async (_spec, actor) => ({ ...(service as Service), warnings: [JSON.stringify(actor ?? null)] }),
     })

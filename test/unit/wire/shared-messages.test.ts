@@ -7,6 +7,7 @@ import { taskCodec } from '#wire/encoding/object-codecs.js'
 import { skep } from '#wire/gen/skep.js'
 import { clusterNetwork } from '#test/support/networks/network-rows.js'
 import { containerSpec, task, taskSpec } from '#test/support/cluster/objects.js'
+import { upgradeRow } from '#model/upgrade/upgrade-row.js'
 import { anyTask } from './arbitraries.js'
 
 const meta = { version: 0, createdAtMs: 0, updatedAtMs: 0 }
@@ -62,11 +63,15 @@ describe('messages that many others contain', () => {
 
   it('are encoded alike each time', () => {
     fc.assert(
-      fc.property(anyTask, anyTask, (one, other) => {
-        const [first, ...later] = [1, 2, 3, 4].map(() => Buffer.from(taskCodec.encode(one)).toString('hex'))
-        assert.deepEqual(new Set(later), new Set([first]))
-        assert.deepStrictEqual(taskCodec.decode(taskCodec.encode({ ...other, spec: one.spec })).spec, one.spec)
-      }),
+      fc.property(
+        anyTask.map((stored) => upgradeRow('task', stored)),
+        anyTask,
+        (one, other) => {
+          const [first, ...later] = [1, 2, 3, 4].map(() => Buffer.from(taskCodec.encode(one)).toString('hex'))
+          assert.deepEqual(new Set(later), new Set([first]))
+          assert.deepStrictEqual(taskCodec.decode(taskCodec.encode({ ...other, spec: one.spec })).spec, one.spec)
+        },
+      ),
       { numRuns: 100 },
     )
   })

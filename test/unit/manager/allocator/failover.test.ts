@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { newestContainerField } from '#model/containers/container-spec.js'
 import type { NodeState } from '#model/node.js'
-import { oldestRelease } from '#model/release.js'
+import { currentRelease } from '#model/release.js'
 import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, network, networkSpec, taskSpec } from '#test/support/cluster/objects.js'
@@ -29,7 +29,7 @@ describe('the addresses of a node that is down', () => {
       await manager.setNode(id, ({ description, ...node }) => ({
         ...node,
         ...(description && {
-          description: { ...description, engineVersion: oldestRelease, containerFieldMax: newestContainerField },
+          description: { ...description, engineVersion: currentRelease, containerFieldMax: newestContainerField },
         }),
       }))
     await setState(manager, 'n2', 'down')

@@ -3,7 +3,7 @@ import { must } from '#base/assert.js'
 import { forgottenCopiesLoop } from '#manager/volume-copies/inventory/forgotten-copies.js'
 import type { HeldStamp } from '#model/data/volume-stamp.js'
 import { questions } from '#model/questions/questions.js'
-import { oldestRelease } from '#model/release.js'
+import { currentRelease } from '#model/release.js'
 import { noAnswers } from '#test/support/cluster/asked-nodes.js'
 import { StandbyFixture } from '../volume-copies/standby/fixture.js'
 
@@ -32,7 +32,7 @@ describe('the search for copies that the store has forgotten', () => {
     for (const id of ['n1', 'n2', 'n3'])
       await manager.setNode(id, (node) => ({
         ...node,
-        description: { ...must(node.description, 'it has reported'), engineVersion: oldestRelease },
+        description: { ...must(node.description, 'it has reported'), engineVersion: currentRelease },
       }))
     const loop = forgottenCopiesLoop({
       ...manager.deps,

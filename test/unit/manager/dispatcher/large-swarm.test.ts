@@ -3,7 +3,7 @@ import { ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import { must } from '#base/assert.js'
 import type { NodeId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
-import { oldestRelease } from '#model/release.js'
+import { currentRelease } from '#model/release.js'
 import { TaskState } from '#model/task-state.js'
 import type { NetworksMessage } from '#wire/services/dispatcher-service.js'
 import { settle } from '#test/support/clocks/manual-clock.js'
@@ -84,7 +84,7 @@ describe('the dispatcher of a large swarm', () => {
     }
     const [idle, busy] = [await followProxies('n100'), await followProxies('n101')]
     const description = { ...must(fixture.store.view().get('node', 'n100')?.description, 'it has registered') }
-    description.engineVersion = oldestRelease
+    description.engineVersion = currentRelease
     const spec = serviceSpec('web', { labels: { 'skep.http': 'app.test=80' } })
     await fixture.store.update((tx) => tx.create('service', { ...service('web'), spec }))
     await create({ ...network, spec: { ...network.spec, driver: { name: 'overlay', options: { encrypted: 'true' } } } })

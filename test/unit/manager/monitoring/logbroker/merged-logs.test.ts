@@ -8,7 +8,7 @@ import { LogBroker } from '#manager/monitoring/logbroker/log-broker.js'
 import type { LogOptions, MergedLogBatch } from '#model/control.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
 import type { NodeDescription } from '#model/node.js'
-import { oldestRelease } from '#model/release.js'
+import { currentRelease } from '#model/release.js'
 import type { Task } from '#model/task.js'
 import { taskOf } from '#test/support/cluster/agent-task.js'
 import { eventually } from '#test/support/eventually.js'
@@ -21,7 +21,7 @@ import type { CallContext } from '#wire/service-table.js'
 import { Reader } from '../../dispatcher/fixture.js'
 
 const selector = { serviceIds: ['web-id'], taskIds: [], nodeIds: [] }
-const description = { engineVersion: oldestRelease, hostname: '' } as NodeDescription
+const description = { engineVersion: currentRelease, hostname: '' } as NodeDescription
 const timeOf = (number: number): string => `2024-05-06T07:08:09.${String(number).padStart(9, '0')}Z`
 
 describe('merged logs, from the agents to the reader', () => {

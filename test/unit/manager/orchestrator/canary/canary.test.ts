@@ -4,7 +4,7 @@ import { canaryLoop, type TaskTotals } from '#manager/orchestrator/canary/loop.j
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { Control } from '#model/control.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
-import { oldestRelease } from '#model/release.js'
+import { currentRelease } from '#model/release.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
@@ -73,7 +73,7 @@ class Swarm implements AsyncDisposable {
 
   async addNode(id: string): Promise<void> {
     const node = testNode(id)
-    const description = { ...node.description!, engineVersion: oldestRelease }
+    const description = { ...node.description!, engineVersion: currentRelease }
     await this.manager.store.update((tx) => tx.create('node', { ...node, description }))
   }
 

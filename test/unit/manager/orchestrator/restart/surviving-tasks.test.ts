@@ -4,7 +4,7 @@ import { NodeUpdates } from '#manager/dispatcher/node-updates.js'
 import { keepSurvivingTask } from '#manager/orchestrator/restart/surviving-tasks.js'
 import type { ContainerSpec } from '#model/containers/container-spec.js'
 import type { NodeId } from '#model/ids.js'
-import { oldestRelease } from '#model/release.js'
+import { currentRelease } from '#model/release.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
 import { isPlaced, type Task } from '#model/task.js'
@@ -119,7 +119,7 @@ describe('a task that has run all the time while its node was down', () => {
     const container = containerSpec({ mounts, labels: { 'skep.traffic-check': 'tcp=5432,primary=true' } })
     await manager.setNode('n1', (node) => ({
       ...node,
-      description: { ...must(node.description, 'it has one'), engineVersion: oldestRelease },
+      description: { ...must(node.description, 'it has one'), engineVersion: currentRelease },
     }))
     await startAndCutOff({ task: taskSpec({ container }) })
     const status = { ...old.status, traffic: { passes: true, reason: '' }, primaryClaim: 99 }
