@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { withSpecGate } from '#manager/control/release-gate.js'
 import { explainOlderManagers, managerReleaseMin, recordReleaseMin } from '#manager/store/releases.js'
+import { privatePortsLabel } from '#model/networks/private-port-label.js'
 import type { Node, NodeRole, NodeState } from '#model/node.js'
 import { currentRelease, oldestRelease } from '#model/release.js'
 import type { ServiceSpec } from '#model/service.js'
@@ -18,11 +19,20 @@ function withRelease(node: Node, engineVersion: string): Node {
   return { ...node, description: { ...must(node.description, 'it is described'), engineVersion } }
 }
 
+/** In the form that clients send: only the label has the address. */
+const privatePortAt = (address: string): Pick<ServiceSpec, 'labels' | 'endpoint'> => ({
+  labels: { [privatePortsLabel]: `${address}:8080:80 mode=host` },
+  endpoint: {
+    mode: 'vip',
+    ports: [{ name: '', protocol: 'tcp', targetPort: 80, publishedPort: 8080, publishMode: 'host' }],
+  },
+})
+
 /** A swarm with the nodes `n1`, `n2`, ..., and with the service `web` from before the upgrade. */
 async function swarmOf(...nodes: [role: NodeRole, release: string][]) {
   const fixture = controlFixture()
   const { store, control } = fixture
-  await control.createService(serviceSpec('web'))
+  await control.createService({ ...serviceSpec('web'), ...privatePortAt('127.0.0.1') })
   await store.update((tx) => {
     tx.create('cluster', cluster())
     for (const [at, [role, release]] of nodes.entries()) {
@@ -88,6 +98,38 @@ describe('a swarm with nodes of two releases', () => {
     assert.deepEqual([spec.mode, spec.task.forceUpdate], [scale(spec).mode, 1])
     assert.equal((await control.updateService(id, meta.version, spec, true)).spec.task.forceUpdate, 0)
     await control.removeService(id)
+  })
+
+  it('scales and restarts a service with a private port, but does not open that port', async () => {
+    const { update } = await swarmOf(['manager', currentRelease], ['worker', oldestRelease])
+    for (const change of [scale, restart]) await update((spec) => change({ ...spec, ...privatePortAt('127.0.0.1') }))
+    for (const opened of [privatePortAt('10.0.0.1'), { ...privatePortAt(''), labels: { [privatePortsLabel]: '' } }])
+      await refused(
+        'conflict',
+        refusal('n2'),
+        update((spec) => ({ ...spec, ...opened })),
+      )
+  })
+
+  it("restarts a service whose mounts and ulimits Docker's client has sorted", async () => {
+    const { update, setState } = await swarmOf(['manager', currentRelease], ['worker', oldestRelease])
+    const withLists = (targets: string[], names: string[]) => (spec: ServiceSpec) => {
+      const mounts = targets.map((target) => ({
+        type: 'tmpfs' as const,
+        source: '',
+        target,
+        readOnly: false,
+        consistency: '',
+      }))
+      const ulimits = names.map((name) => ({ name, soft: 1024, hard: 1024 }))
+      const container = { ...must(spec.task.container, 'it has one'), mounts, ulimits }
+      return restart({ ...spec, task: { ...spec.task, container } })
+    }
+    await setState('n2', 'down')
+    await update(withLists(['/b', '/a'], ['nproc', 'nofile']))
+    await setState('n2', 'ready')
+    await update(withLists(['/a', '/b'], ['nofile', 'nproc']))
+    await refused('conflict', refusal('n2'), update(withLists(['/a', '/c'], ['nofile', 'nproc'])))
   })
 
   it('is not blocked by a node that is down, but by one that has yet to find a new leader', async () => {
