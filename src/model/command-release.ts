@@ -7,9 +7,12 @@ export const commandAgent = 'skep'
 /** The command names its release in this header. */
 export const releaseHeader = 'x-skep-release'
 
-/** Backups, snapshots, their tests, failovers and moves are left out, because an upgrade that stalls must not stop them. */
+/**
+ * Backups, snapshots, their tests, failovers, moves and the maintenance page are left out, because an upgrade that stalls
+ * must not stop them.
+ */
 const stackChanges =
-  /^\/skep\/v1\/(stacks\/[^/]+\/(?!snapshots$|backup-test$)|volumes\/[^/]+\/(restore|import|confirm)|takeovers\/|swarm\/recover$)/
+  /^\/skep\/v1\/(stacks\/[^/]+\/(?!snapshots$|backup-test$|maintenance\/)|volumes\/[^/]+\/(restore|import|confirm)|takeovers\/|swarm\/recover$)/
 
 /** Whether a request changes a stack or its data, or plans that. `path` has no API version. */
 export function changesStack(method: string, path: string, body?: unknown): boolean {

@@ -59,13 +59,15 @@ describe('the release of a client that changes a stack', () => {
     await assert.rejects(post('/skep/v1/stacks/shop/restore', {}), /changes no stack while n2 still runs skep/)
   })
 
-  it('does not matter for looking, backups, failovers, moves and the routes of Docker', () => {
+  it('does not matter for looking, backups, failovers, moves, the maintenance page and the routes of Docker', () => {
     const free = apiRoutes(fakeDeps()).filter(({ method, path }) => !changesStack(method, path))
     const ofStacks = free.filter(({ method, path }) => method !== 'GET' && /v1\/(stacks|volumes)\//.test(path))
     assert.deepEqual(ofStacks.map(({ path }) => path.split('/').at(-1)).sort(), [
       'backup',
       'backup-test',
       'move',
+      'off',
+      'on',
       'promote',
       'snapshots',
     ])
