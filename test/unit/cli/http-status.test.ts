@@ -84,7 +84,9 @@ describe('the commands that show HTTP routes', () => {
 
   it('trace a URL, and a name with a dot that no service has', async () => {
     for (const target of ['https://a.com/', 'a.com']) {
-      const { code, stdout } = await run(`network trace ${target}`)
+      const { code, stdout } = await run(`network trace ${target}`, {
+        'GET /skep/v1/trace': new Error('no such service'),
+      })
       assert.match(stdout, /^https:\/\/a.com\/, seen from node h1\n.*ok .*\n.*PROBLEM +port +refused\n +-> open it\n$/)
       assert.equal(code, 1)
     }

@@ -51,7 +51,7 @@ describe("an image that Docker's containers run", () => {
 
 describe("the check before Docker's removal", () => {
   function check(survey: { docker?: object; facts?: object }, images: ImageSummary[] = []): string {
-    const facts = { Dockerd: 'removed', DockerRoot: { Path: '/docker' }, ...survey.facts }
+    const facts = { Dockerd: 'removed', DockerRoot: { Path: '/docker' }, OtherRoots: [], ...survey.facts }
     const all = { ...survey, facts, entries: [], contents: { Containers: [], Volumes: [] }, skep: { images } }
     const verdict = new Verdict()
     checkLeftInDocker(all as unknown as HostSurvey, [], new Set(), verdict)

@@ -36,6 +36,7 @@ async function run(line: string, stdin = '', changes: object = {}) {
   await using daemon = await FakeDaemon.start({
     'POST /skep/v1/volumes/pgdata/promote': { ...plan, ...move, ...changes },
     'GET /skep/v1/volume-moves': [move],
+    'GET /skep/v1/volumes/pgdata/copies': { Copies: [], Unasked: [] },
     'GET /skep/v1/volume-moves/m1': { ...move, ...changes },
   })
   const result = await runLine(line, { host: daemon.host, stdin })

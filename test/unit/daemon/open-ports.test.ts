@@ -54,6 +54,6 @@ describe('the open ports of a swarm', () => {
     await using daemon = await FakeDaemon.start({ 'GET /skep/v1/open-ports': new Error('page not found') })
     const { code, stderr } = await runLine('doctor --ports', { host: daemon.host })
     assert.equal(code, 1)
-    assert.match(stderr, /this daemon cannot list open ports: upgrade it to 0\.5\.0/)
+    assert.match(stderr, /Docker's engine or another release of skep: it lacks GET \S+open-ports/)
   })
 })

@@ -32,8 +32,9 @@ describe("a worker's own report", () => {
   it('says that other nodes do not reach its data path', () => {
     const node = testNode('n1') as Node
     assert.deepEqual(review([], node), [])
-    const message = 'data path address 10.9.0.4 is not reachable from n2: open its UDP ports'
-    const [finding] = review([], { ...node, status: { ...node.status, message } })
+    const dataPathFault = 'data path address 10.9.0.4 is not reachable from n2'
+    const message = `${dataPathFault}: open its UDP ports`
+    const [finding] = review([], { ...node, status: { ...node.status, message, dataPathFault } })
     assert.equal(finding?.Level, 'problem')
     assert.match(`${finding.Message} ${finding.Remedy}`, /not reachable from n2\. Open 4790\/udp/)
   })

@@ -12,7 +12,7 @@ describe('a node that is too old for the swarm', () => {
       const session = new Reader(dispatcher.handlers.session(request, agent('n1').call()))
       assert.deepEqual(await session.takeAll(), [])
       assert.equal(kindOf(session.failure), 'forbidden')
-      assert.match(messageOf(session.failure), /runs skep 0.4.0, but .*: install skep 0.5.0 there, and then/)
+      assert.match(messageOf(session.failure), /runs skep 0.4.0, but .*: install skep 0.6.0 there, and then/)
       await clock.advance(30_000)
       assert.equal(readState(), 'disconnected')
     }

@@ -191,7 +191,8 @@ describe('the state of routes and certificates', () => {
     using stranger = await serve(await swarm.issued('a.internal'))
     await swarm.setConfig({ httpPort: stranger.port })
     const proxyProblem = `port ${stranger.port} is in use: stop it`
-    await addNode('n2', { dataPathAddress: '127.0.0.1', proxyProblem })
+    const proxyFault = { cause: `port ${stranger.port} is in use`, remedy: 'stop it', takenPort: stranger.port }
+    await addNode('n2', { dataPathAddress: '127.0.0.1', proxyProblem, proxyFault })
     records = { 'a.internal': ['127.0.0.1'] }
     assert.deepEqual(
       (await trace('http://a.internal')).filter((line) => /^\w+ (port|answer):/.test(line)),

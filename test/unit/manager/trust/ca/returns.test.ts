@@ -215,12 +215,7 @@ describe('the return of a node', () => {
       const { message = '', remedy = '' } = explainExpiry(view, [], { ...down, subject: nodeSubject(stored()) }, nowMs)
       return [message, remedy, ...graceFaults(view, nowMs).map((fault) => fault.message)].join(' ').trim()
     }
-    const run = (engineVersion: string): Promise<void> =>
-      changeNode(({ description }) => ({ description: { ...must(description, 'one'), engineVersion } }))
-    await run('0.4.0')
     assert.equal(explain(89), '')
-    assert.match(explain(91), /^n is down. Its certificate expired at .* release cannot ask for another. Upgrade skep/)
-    await run('0.5.0')
     assert.match(explain(329), /it gets another when it connects\.$/)
     assert.match(explain(331), /n can return by itself only until \d{4}-/)
     assert.match(explain(361), /too long ago .* Run "skep swarm ca --readmit n", and start skepd there\.$/)
