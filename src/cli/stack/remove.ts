@@ -62,6 +62,8 @@ export async function removeWholeStack(
   stack: string,
   { detach = true, volumes = false, purge = false }: { detach?: boolean; volumes?: boolean; purge?: boolean },
 ): Promise<void> {
+  // The services go by Docker's routes, so the refusal would come only at the volumes.
+  await context.api.checkRelease()
   await removeStack(context, stack, !detach || volumes)
   const { api, stderr } = context
   if (!volumes) await warnOfHalfRestored(context, stack)

@@ -84,6 +84,7 @@ describe('a command that meets a daemon of the previous release', () => {
     const { code, stderr } = await runLine('stack deploy -c - shop', { host: daemon.host, stdin })
     assert.equal(code, 1)
     assert.match(stderr, new RegExp(`the swarm runs ${oldestRelease}.* Upgrade the swarm with "skep swarm upgrade"`))
+    assert.match((await runLine('stack rm shop', { host: daemon.host })).stderr, /needs the same release/)
     const client = new Client({ host: daemon.host, isCommand: true })
     await assert.rejects(client.json('POST', '/skep/v1/stacks/shop/restore'), { kind: 'conflict' })
     assert.deepEqual(

@@ -132,15 +132,15 @@ describe('the warnings about settings', () => {
     assert.match(warningOf({ service: { 'skep.schedule': 'TZ=Etc/GMT+2 @daily' } }), /which is UTC-2/)
   })
 
-  it('name a wrong value that earlier releases accepted, and do not refuse it', () => {
+  it('leave a wrong value to the refusals', () => {
     const spec = specOf({
       service: { 'skep.lb.prefer': 'true' },
       container: { 'skep.vulnerability-limit': 'severe' },
       volume: { 'skep.max-pause-seconds': '5s' },
     })
-    assert.deepEqual(settingFaults(spec), [])
+    assert.deepEqual(settingWarnings(spec), [])
     assert.match(
-      settingWarnings(spec).join('\n'),
+      settingFaults(spec).join('\n'),
       /use local.*\n.*invalid severity "severe".*\n.*volume data: .*a number above 0/,
     )
   })

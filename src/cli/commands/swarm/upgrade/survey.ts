@@ -66,8 +66,9 @@ export async function surveySwarm(context: Context, packagePaths: readonly strin
     for (const node of live.filter((one) => isUnreachable(one) && !isTooOld(one, needed)))
       if (!targets.some(({ id, isStalled }) => id === node.ID && isStalled))
         faults.add(nameOf(node), 'the leader does not reach this manager: "skep doctor" says why')
-    if (!isAtLeast(needed, withoutPatch(currentRelease)) && isAtLeast(version, withoutPatch(currentRelease)))
-      await checkSteps(context.api, nodes, faults)
+    // Once the upgrade has begun, the swarm takes no spec with which a step could be taken.
+    const hasBegun = examined.some(({ release }) => isAtLeast(release, withoutPatch(currentRelease)))
+    if (!hasBegun && isAtLeast(version, withoutPatch(currentRelease))) await checkSteps(context.api, nodes, faults)
   }
   return { targets, absent, packages, goesBack }
 }
