@@ -23,9 +23,18 @@ const thisRelease = withoutPatch(currentRelease)
 
 const isManager = ({ spec, managerStatus }: Node): boolean => spec.role === NodeRole.manager || !!managerStatus
 
-/** After an election, a node is neither ready nor down for some seconds. One that is outdated gets no tasks. */
+/**
+ * After an election, a node is neither ready nor down for some seconds, so that state counts as present. So does a manager
+ * whose daemon has just stopped: it may be the last one of an upgrade that has yet to succeed.
+ */
+function isPresent(node: Node): boolean {
+  const { state } = node.status
+  return state !== NodeState.down && (state !== NodeState.disconnected || isManager(node))
+}
+
+/** A node that is outdated gets no tasks. */
 const isOlder = (node: Node): boolean =>
-  node.status.state !== NodeState.down && !!node.description && !runsAtLeast(node, thisRelease) && !isOutdated(node)
+  isPresent(node) && !!node.description && !runsAtLeast(node, thisRelease) && !isOutdated(node)
 
 function explainOlder(nodes: readonly Node[], refused: string): string | undefined {
   if (nodes.length === 0) return undefined

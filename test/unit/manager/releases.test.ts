@@ -140,6 +140,18 @@ describe('a swarm with nodes of two releases', () => {
     await update(relabel)
   })
 
+  it('is not blocked by a worker whose daemon has stopped, but by a manager that may be restarting', async () => {
+    const { update, setState, upgrade } = await swarmOf(
+      ['manager', currentRelease],
+      ['manager', oldestRelease],
+      ['worker', oldestRelease],
+    )
+    for (const id of ['n2', 'n3']) await setState(id, 'disconnected')
+    await refused('conflict', refusal('n2'), update(relabel))
+    await upgrade('n2')
+    await update(relabel)
+  })
+
   it('is not blocked by a node with another patch of this release', async () => {
     const { update } = await swarmOf(['manager', currentRelease.replace(/\d+$/, '9')], ['worker', currentRelease])
     await update(relabel)
