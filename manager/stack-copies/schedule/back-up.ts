@@ -32,9 +32,11 @@ async function backUpStack(run: Run, { clusterId }: BackupPlace, imageIds: strin
   const { stack } = survey
   const view = deps.store.view()
   const objects = describeStackObjects(view, stack)
-  const revision = view.get('stack', stack)?.revisions.at(-1)?.number ?? 0
+  const readRevision = (): number => deps.store.view().get('stack', stack)?.revisions.at(-1)?.number ?? 0
+  const revision = readRevision()
   let isOvertaken = false
-  const checkOvertaken = (): boolean => (isOvertaken ||= hasChanged(run))
+  // A change that was undone between two checks leaves the same specs, but not the same data.
+  const checkOvertaken = (): boolean => (isOvertaken ||= readRevision() !== revision || hasChanged(run))
   const results = await saveData(run, checkOvertaken)
   if (checkOvertaken()) return { failures: [], isOvertaken }
   const { images, leftOut: leftOutImages, failures: ofImages } = await saveImages(run, imageIds)

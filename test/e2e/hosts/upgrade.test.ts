@@ -15,9 +15,8 @@ import { addLabUser } from '../../support/hosts/lab-users.js'
 import { KeptConnection } from '../../support/http/http-load.js'
 import { earlierCommand, earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
 import { FailedUpdates } from '../../support/releases/failed-updates.js'
+import { previousRelease as previous, tryEarlier } from '../../support/releases/run-earlier.js'
 import { skipBecause } from '../../support/skip.js'
-
-const previous = '0.6.0'
 
 /** A web server that appends the query of each request for /cgi-bin/add to /lines. */
 const serveJournal = `mkdir -p /data/cgi-bin && cd /data && touch lines && cat > cgi-bin/add <<'END'
@@ -58,10 +57,6 @@ describe(`a stack under a writer, on two managers and a worker that are upgraded
   let visitors: KeptConnection[] = []
   const lostRequests: string[] = []
 
-  async function runPrevious(host: LabHost, ...words: string[]): Promise<Outcome> {
-    const [node = '', ...command] = await earlierCommand(previous)
-    return host.run(node, [...command, '-H', `unix://${host.socketPath}`, ...words], { timeoutMs: 200_000 })
-  }
   function deployWords(word: string): string[] {
     const file = join(lab.folder, 'shop/compose.yml')
     mkdirSync(dirname(file), { recursive: true })
@@ -102,7 +97,7 @@ describe(`a stack under a writer, on two managers and a worker that are upgraded
       await through.docker('service', 'update', '-q', '--force', 'shop_idle')
       await through.docker('service', 'scale', '-d', 'shop_idle=3')
     }
-    assertEnds(await runPrevious(through, 'service', 'scale', '-d', 'shop_idle=2'), 0)
+    assertEnds(await tryEarlier(previous, through, 'service', 'scale', '-d', 'shop_idle=2'), 0)
     await through.skep('service', 'scale', '-d', 'shop_idle=1')
     const [old] = await converged(through, 'shop_idle', 1)
     await through.skep('service', 'restart', 'shop_idle')
@@ -126,7 +121,7 @@ describe(`a stack under a writer, on two managers and a worker that are upgraded
     leader = await leaderOf(lab, lab.host(1))
     follower = lab.host(leader === lab.host(1) ? 2 : 1)
     worker = lab.host(3)
-    assertEnds(await runPrevious(leader, ...deployWords('first')), 0)
+    assertEnds(await tryEarlier(previous, leader, ...deployWords('first')), 0)
     receivers = new ReceiverServers(lab.outside)
     const mail = await receivers.startMail()
     await leader.skep('alert', 'add', 'ops', mail.url)
@@ -176,7 +171,7 @@ describe(`a stack under a writer, on two managers and a worker that are upgraded
   it('keeps running under a new leader, which stores nothing that rules out going back', async () => {
     const old = await earlierDaemon(previous)
     while ((await leaderOf(lab, follower)) !== follower) await replaceDaemon(leader, old)
-    assertEnds(await runPrevious(leader, ...deployWords('second')), 1, /takes no new or changed service/)
+    assertEnds(await tryEarlier(previous, leader, ...deployWords('second')), 1, /takes no new or changed service/)
     await assertOnlyKeepsRunning(leader, `${leader.name}.* h3`, false)
     for (const host of [leader, follower]) await failures.assertToldBy(host)
     assert.equal(await readWayBack(), previous)
@@ -196,8 +191,12 @@ describe(`a stack under a writer, on two managers and a worker that are upgraded
   it('is deployed by the new command once all nodes are upgraded, and not by the previous one', async () => {
     await replaceDaemon(worker)
     for (const words of [deployWords('second'), ['stack', 'deploy', '-c', deployWords('second')[3] ?? '', 'shop']])
-      assertEnds(await runPrevious(leader, ...words), 1, new RegExp(`Install skep ${currentRelease} on this computer`))
-    assertEnds(await runPrevious(leader, 'stack', 'ps', 'shop'), 0, /shop_idle/)
+      assertEnds(
+        await tryEarlier(previous, leader, ...words),
+        1,
+        new RegExp(`Install skep ${currentRelease} on this computer`),
+      )
+    assertEnds(await tryEarlier(previous, leader, 'stack', 'ps', 'shop'), 0, /shop_idle/)
     assert.equal(await readWord(), 'first')
     assertEnds(await leader.trySkep(...deployWords('second')), 0)
     assert.equal(await readWord(), 'second')

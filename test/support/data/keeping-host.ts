@@ -41,7 +41,7 @@ export class KeepingHost extends BackupHost {
   }
 
   prepare(keptId: string, more: Partial<OrderOf<'prepareKeep'>> = {}): Promise<unknown> {
-    return this.backups.kept.prepare({ ...keepAs(keptId), sources: bothVolumes, ...more }, call)
+    return this.backups.kept.prepare({ ...keepAs(keptId), cause: 'deployment', sources: bothVolumes, ...more }, call)
   }
 
   async keep(keptId: string, more: Partial<OrderOf<'prepareKeep'>> = {}): Promise<ResultOf<'finishKeep'>> {
