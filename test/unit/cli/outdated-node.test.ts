@@ -54,3 +54,21 @@ describe('a manager that is too old for its swarm', () => {
     assert.deepEqual(stderr.match(/n\d(?=: the leader does not reach)/g), ['n3'])
   })
 })
+
+describe('a step of the upgrade that is still open', () => {
+  it('stops "swarm upgrade" before it changes a host', async () => {
+    const Labels = { 'skep.promote': 'auto', 'skep.copies': '2' }
+    const ContainerSpec = {
+      Labels: { 'skep.stop-on-disconnect': '30s' },
+      Mounts: [{ Source: 'rows', VolumeOptions: { Labels } }],
+    }
+    await using daemon = await FakeDaemon.start({
+      'GET /info': { Swarm: {} },
+      'GET /services': [{ Spec: { Name: 'db', TaskTemplate: { ContainerSpec } } }],
+      'GET /skep/v1/volume-statuses': [],
+      'GET /nodes': [{ ID: 'n1', Status: { State: 'ready' }, ManagerStatus: { Reachability: 'reachable' } }],
+    })
+    const { stderr } = await runLine('swarm upgrade', { host: daemon.host })
+    assert.match(stderr, /Nothing was changed[^]*failover: Volume rows would no longer fail over by itself/)
+  })
+})

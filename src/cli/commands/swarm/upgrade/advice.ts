@@ -51,7 +51,7 @@ async function describeWayBack(
   const steps = [upgradeCommand(context, ['--package', isKept ? release : file])]
   // The command needs the swarm, which has no leader without this manager.
   if (needed === undefined) {
-    const install = `cat ${isKept ? path : '-'} >/var/cache/skep/back.deb && dpkg -i /var/cache/skep/back.deb`
+    const install = isKept ? `dpkg -i ${path}` : `cat >${path} && dpkg -i ${path}`
     const asRoot = failed.facts.sudoUser === '' ? install : joinWords(['sudo', 'sh', '-c', install])
     steps.unshift(`${joinWords(['ssh', failed.host.url, asRoot])}${isKept ? '' : ` <${file}`}`)
     if (locksManagers) steps.splice(1, 0, joinWords(['skep', '-H', failed.host.url, 'swarm', 'unlock']))

@@ -1,0 +1,66 @@
+import { strict as assert } from 'node:assert'
+import { existsSync } from 'node:fs'
+import { currentRelease } from '#model/release.js'
+import { Lab } from '../../lab/lab.js'
+import { builtDaemon } from '../../lab/lab-host.js'
+import { SshHosts } from '../../lab/ssh-hosts.js'
+import { printLogs } from '../../lab/swarm.js'
+import { backupToolOrSkip } from '../../support/data/backup-tools.js'
+import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { previousRelease } from '../../support/releases/run-earlier.js'
+import { skipBecause, skipWithout } from '../../support/skip.js'
+
+describe('an upgrade that stops at the only manager', function () {
+  this.timeout(600_000)
+  this.bail(true)
+  let lab: Lab
+  let ssh: SshHosts
+  let said: string
+
+  async function runOnLaptop(line: string, expectedCode = 0): Promise<string> {
+    const options = { env: ssh.env, input: 'a long passphrase', timeoutMs: 500_000 }
+    const { code, stdout, stderr } = await lab.outside.run('sh', ['-c', line], options)
+    assert.equal(code, expectedCode, `${line}\n${stdout}${stderr}`)
+    return stdout + stderr
+  }
+  const follow = (purpose: string): Promise<string> =>
+    runOnLaptop(new RegExp(`^To ${purpose}, run: (.*)`, 'm').exec(said)?.[1] ?? assert.fail(said))
+  const listReleases = (): Promise<string> => lab.host(1).skep('node', 'ls', '--format={{.EngineVersion}} {{.Status}}')
+
+  before(async function () {
+    const sshd = backupToolOrSkip(this, 'sshd')
+    if (!existsSync('/usr/bin/apt-get')) skipWithout(this, 'apt-get', 'use Debian or Ubuntu')
+    if (!isInHistory(previousRelease))
+      skipBecause(this, 'the previous release needs the git history: git fetch --unshallow')
+    lab = await Lab.create({ hosts: 2 })
+    ssh = await SshHosts.create(lab, sshd)
+    const older = await ssh.makePackage('old.deb', previousRelease, await earlierDaemon(previousRelease))
+    const newer = await ssh.makePackage('new.deb', currentRelease, builtDaemon)
+    await runOnLaptop(`skep swarm init --package ${older} ssh://host1 && skep node add --package ${older} ssh://host2`)
+    ssh.beforeRestart = async (host) => {
+      if (host.n !== 1) return
+      ssh.beforeRestart = () => undefined
+      await host.stop()
+      throw new Error('the service cannot start')
+    }
+    said = await runOnLaptop(`skep swarm upgrade --package ${newer}`, 1)
+    assert.match(said, /h2: ready\n[^]*Stopped at h1/)
+  })
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await printLogs(lab, 15)
+  })
+  after(async () => {
+    ssh?.[Symbol.dispose]()
+    await lab?.close()
+  })
+
+  it('is taken back by the printed command, although the swarm has no leader', async () => {
+    await follow('go back')
+    assert.equal(await listReleases(), `${previousRelease} Ready\n${previousRelease} Ready`)
+  })
+
+  it('is finished by the other printed command', async () => {
+    await follow('finish')
+    assert.equal(await listReleases(), `${currentRelease} Ready\n${currentRelease} Ready`)
+  })
+})
