@@ -35,8 +35,8 @@ export function chooseMoment(
   stack: string,
   choice: string,
   nowMs: number,
+  listing = `See "skep restore ${stack}"`,
 ): StackMomentJson {
-  const listing = `See "skep restore ${stack}"`
   if (isMomentId(choice)) {
     const [found, other] = moments.filter(
       ({ ID }) => ID === choice || (isBackupId(choice) && (ID.startsWith(choice) || choice.startsWith(ID))),

@@ -226,6 +226,13 @@ export class TestManager implements AsyncDisposable {
     await this.quiet()
   }
 
+  setRelease(id: string, engineVersion: string): Promise<void> {
+    return this.setNode(id, ({ description, ...node }) => ({
+      ...node,
+      ...(description && { description: { ...description, engineVersion } }),
+    }))
+  }
+
   async setNode(id: string, change: (node: Node) => Node): Promise<void> {
     await this.store.update((tx) => {
       const old = tx.get('node', id)

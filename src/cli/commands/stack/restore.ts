@@ -49,5 +49,6 @@ async function choose(context: Context, stack: string, at: string, place?: Backu
   // The list would wait for a repository that is out of reach.
   if (isWholeMomentId(choice) && !place) return { Moment: choice }
   const { Moments } = await fetchMoments(context, stack, place)
-  return { Moment: chooseMoment(Moments, stack, choice, context.clock.nowMs()).ID }
+  const listing = place && 'Leave out --at to see the backups of that recovery file'
+  return { Moment: chooseMoment(Moments, stack, choice, context.clock.nowMs(), listing).ID }
 }

@@ -10,6 +10,7 @@ import { BuildFailure } from '#manager/sources/git-host.js'
 import { sourceLoop } from '#manager/sources/source-loop.js'
 import type { Actor } from '#model/access/actor.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
+import { currentRelease, oldestRelease } from '#model/release.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { SourceChange } from '#model/stacks/source-requests.js'
 import { gitFollower } from '#model/stacks/stack-source.js'
@@ -108,6 +109,17 @@ describe('the loop that follows git repositories', () => {
     await shop.follow({ variables: { TAG: '-slim' } })
     await shop.settle()
     assert.deepEqual(shop.running('web'), ['web:2-slim'])
+  })
+
+  it('keeps a commit until the last node is upgraded, and then deploys it', async () => {
+    await using shop = await startFollowing()
+    await shop.manager.setRelease('n1', oldestRelease)
+    shop.push('c2', 'web:2')
+    await shop.wait(3)
+    assert.deepEqual([shop.commits(), shop.count('build')], [['c1'], 1])
+    await shop.manager.setRelease('n1', currentRelease)
+    await shop.wait(2)
+    assert.deepEqual([shop.commits(), shop.faults()], [['c1', 'c2'], []])
   })
 
   it('asks each repository once a minute for all its stacks, and writes nothing, while one of them is down too', async () => {

@@ -3,6 +3,7 @@ import { digestOfSpec, parseFollow } from '#model/images/followed-image.js'
 import { settingWarnings } from '#model/settings/warnings.js'
 import { gitFollower } from '#model/stacks/stack-source.js'
 import { follow } from '#test/support/cluster/followed-source.js'
+import { currentRelease, oldestRelease } from '#model/release.js'
 import { member, request } from './fixture.js'
 import { admin, digest, following, minuteMs, startFollowing, update } from './following-fixture.js'
 
@@ -144,6 +145,17 @@ describe('a followed image', function () {
     await control.holdStack('shop', undefined, admin)
     await pass(1)
     assert.deepEqual([versions(), shop.faults()], ['2', ''])
+  })
+
+  it('waits until the last node is upgraded', async () => {
+    await using shop = await startFollowing()
+    await shop.deploy({ services: [following('web')] })
+    await shop.manager.setRelease('n1', oldestRelease)
+    await shop.push('2')
+    assert.match(shop.faults(), /image-waiting .* Not all nodes are upgraded/)
+    await shop.manager.setRelease('n1', currentRelease)
+    await shop.pass(1)
+    assert.deepEqual([shop.versions(), shop.faults()], ['2', ''])
   })
 
   it('undoes no change that is made during the pull', async () => {
