@@ -57,7 +57,7 @@ import { pruneUnused, recordOrigins, servicesToPrune } from './prune.js'
 import { refuseRemovedMembers } from './removed-members.js'
 import { planRollback } from './rollback.js'
 import { withPrivatePorts } from '../specs/private-ports.js'
-import { explainNewSpecs } from '../specs/rules/new-spec.js'
+import { explainNewSpecs } from '../specs/new-spec.js'
 
 /** The result of writing a request. With errors, only a plan may commit the transaction, to its copy of the store. */
 export interface Outcome extends ApplyResult {

@@ -1,6 +1,6 @@
 import { conflict } from '#base/errors.js'
 import type { Control } from '#model/control.js'
-import { checkTakesSpec, explainNewSpecs } from '../specs/rules/new-spec.js'
+import { checkTakesSpec, explainNewSpecs } from '../specs/new-spec.js'
 import { explainOlderManagers } from '../store/releases.js'
 import type { Store } from '../store/store.js'
 

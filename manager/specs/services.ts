@@ -12,7 +12,7 @@ import { checkRemovalUnprotected } from '../stacks/rules/protection.js'
 import { endWayBack, managerReleaseMin } from '../store/releases.js'
 import type { WriteTx } from '../store/store.js'
 import { checkOwns } from './access/refusal.js'
-import { checkTakesSpec, isNewSpec } from './rules/new-spec.js'
+import { checkTakesSpec, isNewSpec } from './new-spec.js'
 import { markRemoved, writeSpec, type Origin, type SpecChange, type Written } from './write-spec.js'
 
 /*

@@ -2,10 +2,10 @@ import { conflict } from '#base/errors.js'
 import { deepEqual, taskSpecsEqual } from '#model/schema/equality.js'
 import type { ServiceSpec, TaskSpec } from '#model/service.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
-import { isSameRevision } from '../../stacks/rules/same-revision.js'
-import { explainOlderNodes } from '../../store/releases.js'
-import type { ReadTx } from '../../store/store.js'
-import { withPrivatePorts } from '../private-ports.js'
+import { isSameRevision } from '../stacks/rules/same-revision.js'
+import { explainOlderNodes } from '../store/releases.js'
+import type { ReadTx } from '../store/store.js'
+import { withPrivatePorts } from './private-ports.js'
 
 /** Whether `sent` asks for more than a restart or another number of replicas. */
 export function isNewSpec(stored: ServiceSpec | undefined, sent: ServiceSpec): boolean {
