@@ -40,7 +40,7 @@ export function chooseWayBack(tx: ReadTx, request: RestoreRequest, actor: Actor)
     : chooseByRevision(tx, original, rollback?.revision ?? 0, actor)
   if (/^[0-9a-f]{12}$/.test(id) && !findSnapshot(tx, original, id, actor)) return choose(fromBackup, id)
   if (stack !== original) return choose(beside, id, notes)
-  return choose(id === removalMomentId && isAwayOrReturning(tx, stack) ? removedStack : inPlace, id, notes)
+  return choose(id === removalMomentId && isAwayOrReturning(tx, stack, actor) ? removedStack : inPlace, id, notes)
 }
 
 /** The moment at which the stack left the revision, where 0 is the default. A repeated command means the restore that runs. */

@@ -1,21 +1,27 @@
 import { must } from '#base/assert.js'
 import { conflict } from '#base/errors.js'
+import type { Actor } from '#model/access/actor.js'
 import type { RestorePlan } from '#model/backups/restore-requests.js'
 import { removalMomentId, removalReason } from '#model/backups/stack-moment.js'
 import type { StackRestore } from '#model/backups/stack-restore.js'
 import { refusedChanges, type PlannedChange } from '#model/stacks/change-plan.js'
 import type { ReadTx } from '../../store/store.js'
+import { rightsOf } from '../../users/rules/rights.js'
 import { applyReturn, planReturn, prepareReturn } from '../restore/removed/requests.js'
 import type { RestoreDeps } from '../restore/steps.js'
-import { findRemovedStack, removalIdOf } from '../rules/removed-stacks.js'
+import { findRemovedStack, removalIdOf, wasDeployerOf } from '../rules/removed-stacks.js'
 import { findRunningRestore, replaceRestore } from '../rules/restores.js'
 import { describeRunning, type Choice, type WayBack } from './way-back.js'
 
 /** A removed stack comes back to the data that it has left. Nothing is replaced, so its restore begins at the last phase. */
 export const removedStack: WayBack = { plan, start }
 
-export const isAwayOrReturning = (tx: ReadTx, stack: string): boolean =>
-  findRemovedStack(tx, stack) !== undefined || findReturn(tx, stack) !== undefined
+/** Somebody who has got the name only later must not learn that such a stack was removed. */
+export function isAwayOrReturning(tx: ReadTx, stack: string, actor: Actor): boolean {
+  const snapshot = findRemovedStack(tx, stack)
+  if (!snapshot) return findReturn(tx, stack) !== undefined
+  return rightsOf(tx, actor).role === 'admin' || (actor.kind === 'user' && wasDeployerOf(tx, snapshot, actor.name))
+}
 
 function findReturn(tx: ReadTx, stack: string): StackRestore | undefined {
   const running = findRunningRestore(tx, stack)

@@ -171,7 +171,7 @@ describe('standby copies on btrfs in a swarm of three managers, with PostgreSQL 
       const mount = ['src=pgdata,dst=/data', ...standbyOptions, 'volume-label=skep.promote=auto'].join(',')
       const update = ['service', 'update', '--mount-add', mount, '--stop-grace-period', '5s']
       assert.match(
-        (await manager.trySkep(...update, '--stop-on-disconnect', '0s', 'db')).stderr,
+        (await manager.trySkep(...update, '--container-label-add', 'skep.stop-on-disconnect=0s', 'db')).stderr,
         /does not go with --stop-on-disconnect 0/,
       )
       await manager.skep(...update, '--stop-on-disconnect', '10s', 'db')
