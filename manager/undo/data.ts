@@ -3,8 +3,9 @@ import { unlessAborted } from '#base/abort.js'
 import { TimeLimit } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { cleanPath, isSystemPath } from '#model/data/task-data.js'
+import { isShippedMount } from '#model/images/shipped-image.js'
 import { listShippedVolumes } from '#model/images/shipped-volume.js'
-import type { Service, ServiceSpec } from '#model/service.js'
+import type { Service, ServiceSpec, TaskSpec } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
 import { defaultMonitorMs } from '#model/services/lasting.js'
 import { openRolloutOf } from '#model/services/rollout-record.js'
@@ -68,7 +69,8 @@ function judgeData(tx: ReadTx, failure: FailedRevision, earlier: ServiceSpec): D
   )
   const active = writers.filter((task) => isActive(task) && hasStarted(task))
   if (active.length > 0 && !(service && mustGoBack(tx, failure, service))) {
-    if (!active.every(isStartingSlowly)) return service && active.every(hasOnlyShippedFiles) ? undefined : 'in-use'
+    if (!active.every(isStartingSlowly))
+      return service && active.every((task) => hasOnlyOtherFiles(task, earlier)) ? undefined : 'in-use'
     if (!findReturnedVolumes(tx, failure, [earlier.name])) return 'starting'
   }
   return writers.some(hasStarted) && lacksMoment(tx, failure, sources) ? 'unsaved' : undefined
@@ -87,13 +89,23 @@ function mustGoBack(tx: ReadTx, failure: FailedRevision, service: Service): bool
   )
 }
 
-/** The directories of a project have its code, which goes back with the revision. */
-function hasOnlyShippedFiles({ spec }: Task): boolean {
+/**
+ * Whether the task is the earlier program with other files of the project, which go back with the revision. Another program
+ * may keep its data in such a directory, and convert it as late as when it stops.
+ */
+function hasOnlyOtherFiles({ spec }: Task, earlier: ServiceSpec): boolean {
   const shipped = listShippedVolumes(spec).map(({ target }) => cleanPath(target))
   const sources = listDataSources({ spec })
-  return (spec.container?.mounts ?? []).every(
-    ({ source, target }) => !sources.includes(source) || shipped.includes(cleanPath(target)),
+  const hasOtherData = spec.container?.mounts.some(
+    ({ source, target }) => sources.includes(source) && !shipped.includes(cleanPath(target)),
   )
+  return !hasOtherData && isOfVersion({ spec: withoutFiles(spec) }, { ...earlier, task: withoutFiles(earlier.task) })
+}
+
+function withoutFiles(spec: TaskSpec): TaskSpec {
+  const { container } = spec
+  if (!container) return spec
+  return { ...spec, container: { ...container, mounts: container.mounts.filter((one) => !isShippedMount(one)) } }
 }
 
 /** Data that opts out of snapshots needs no moment, here as in a deployment. */
