@@ -107,9 +107,10 @@ if [ $with_test = 1 ]; then
   need python3-aiosmtpd '/usr/lib/python3/dist-packages/aiosmtpd/__init__.py'
   need pebble pebble "$PWD/.cache/pebble/bin/pebble"
 fi
-# These would change a machine at its next boot, so only a CI gets them. Elsewhere their three tests are skipped.
+# These would change a machine at its next boot, so only a CI gets them. Elsewhere their tests are skipped.
 if [ $with_long = 1 ] && [ "${CI:-}" = true ]; then
   need firewalld /usr/sbin/firewalld
+  need ufw /usr/sbin/ufw
   need apparmor apparmor_parser
   need systemd systemd-analyze
 fi

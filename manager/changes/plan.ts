@@ -15,6 +15,7 @@ import type { ReadTx, WriteTx } from '../store/store.js'
 import { prepareDeployment, type Deployment } from './deployment.js'
 import { describeFailover } from './failover-notes.js'
 import { chooseVolumeNodes } from './filled-volumes.js'
+import { describeClosedPorts } from './firewall-notes.js'
 import { Forecast } from './forecast.js'
 import { describeNetworkChange } from './network-changes.js'
 import { forecastPaths } from './path-forecast.js'
@@ -58,9 +59,13 @@ export async function planDeployment(
     remarks.notes = [`stack ${stack} gets the defaults, and keeps them: ${stackDefaultsText}`, ...(remarks.notes ?? [])]
   const warningsOf = new Map(applied.map(({ kind, name, warnings }) => [`${kind} ${name}`, warnings]))
   const written = applied.flatMap(({ kind, name }) => (kind === 'service' ? name : []))
-  const ofPaths = await forecastPaths(deps, before, copy, deployment.request, written)
+  const [ofPaths, ofFirewalls] = await Promise.all([
+    forecastPaths(deps, before, copy, deployment.request, written),
+    describeClosedPorts(deps, before, copy.view(), written),
+  ])
   errors.push(...ofPaths.errors)
-  if (ofPaths.notes.length > 0) remarks.notes = [...(remarks.notes ?? []), ...ofPaths.notes]
+  const ofHosts = [...ofPaths.notes, ...ofFirewalls]
+  if (ofHosts.length > 0) remarks.notes = [...(remarks.notes ?? []), ...ofHosts]
   const ofFailover = errors.length > 0 ? [] : describeFailover(before, copy.view(), stack)
   if (ofFailover.length > 0) remarks.notes = [...(remarks.notes ?? []), ...ofFailover]
   const future = new Forecast(before, copy.view(), deps, remarks.rollbackTo !== undefined)

@@ -132,7 +132,11 @@ clean_network() {
   for priority in 88 89; do ip -4 rule delete priority $priority table $((0x8000000)) 2>/dev/null || true; done
   # Without the rules, the host would be a router.
   for family in $forwarded; do stop_forwarding "$family"; done
-  for table in $(nft list tables inet | awk '$3 ~ /^skep(-|$)/ { print $3 }'); do nft delete table inet "$table"; done
+  nft list tables | awk '$3 ~ /^skep(-|$)/ { print $2, $3 }' | while read -r family table; do
+    nft delete table "$family" "$table"
+  done
+  # The way of an admitted packet back to its device.
+  for priority in 29547 29548; do tc filter delete dev lo egress priority $priority 2>/dev/null || true; done
 }
 
 # Turns off what skepd turned on, unless another program uses it: virtual machines, a VPN or another engine.

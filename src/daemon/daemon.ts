@@ -513,6 +513,7 @@ export async function startDaemon(
     )
     const portDeps = { config, parts, agent, swarm }
     agent.answers.set(questions.openPorts, () => listHostPorts(portDeps))
+    agent.answers.set(questions.closedPorts, (claims) => parts.networks.firewall.listClosed(claims))
     agent.answers.set(questions.clock, () => clock.nowMs())
     const authorization = new AuthorizationPlugins({ plugins: parts.plugins, clock, log })
     parts.managedPlugins.onDisabled((name) => authorization.remove(name))

@@ -1,9 +1,10 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
+import { inputRulesScript, parseInputRules } from '#cli/hosts/input-rules.js'
 import { firewallFindings } from '#daemon/doctor/firewall-findings.js'
 import { listProxyPorts } from '#daemon/doctor/served-ports.js'
 import type { NetworkController } from '#engine/network/controller.js'
-import type { GuardedPort } from '#engine/network/firewall/closed-ports.js'
+import { findGuardedPorts, type GuardedPort } from '#model/firewall/closed-ports.js'
 import { withFirewalld } from '#test/support/networks/firewalld.js'
 import { NetworkHost } from '#test/support/networks/network-host.js'
 
@@ -21,6 +22,8 @@ const stockRules = (program: string): string =>
   ['-m state --state RELATED,ESTABLISHED -j ACCEPT', '-p icmpv6 -j ACCEPT', '-i lo -j ACCEPT', '-j REJECT']
     .map((rule) => `${program} -A INPUT ${rule}`)
     .join('\n')
+const describeGuard = ({ family, command }: GuardedPort): string => `IPv${family} ${command}`
+const entrances = ['192.0.2.1', '2001:db8::1'].map((address) => ({ device: 'uplink0', address }))
 const own = 'nftables table inet own'
 
 /** The commands that set a firewall up, and whom it admits to port 443 in each family that it guards. The client is no listed one. */
@@ -117,6 +120,12 @@ describe("a host's firewall before the port of the proxy", function () {
       guarded.map(({ firewall, family, admits }) => `${firewall} IPv${family} ${admits}`),
       expected,
     )
+    const overSsh = findGuardedPorts(
+      parseInputRules(shell(inputRulesScript.replace('exec', 'set +e; exec'))),
+      listProxyPorts([443]),
+      entrances,
+    )
+    assert.deepEqual(overSsh.map(describeGuard).sort(), guarded.map(describeGuard).sort())
     for (const command of new Set(guarded.map((one) => one.command))) shell(command)
     assert.deepEqual(await listGuarded(), [])
   }
@@ -134,7 +143,7 @@ describe("a host's firewall before the port of the proxy", function () {
     })
   })
 
-  it('does not concern a published port, unless skepd relays it', async () => {
+  it('is named for a published port too', async () => {
     shell(`${stockRules('iptables-nft')}\n${stockRules('ip6tables-nft')}`)
     networks = await host.controller()
     const id = '1'.repeat(64)
@@ -143,10 +152,10 @@ describe("a host's firewall before the port of the proxy", function () {
     await networks.connect(id, 'bridge', { containerName: 'one' })
     await networks.publish(id, [{ protocol: 'tcp', containerPort: 80, hostPort: '8080', hostIp: '' }])
     await host.serve(path, 80, 'container')
-    assert.ok(await host.ask(host.client, '192.0.2.1', 8080))
+    assert.equal(await host.ask(host.client, '192.0.2.1', 8080, 200), undefined)
     assert.equal(await host.ask(host.client, '2001:db8::1', 8080, 200), undefined)
     const [finding] = firewallFindings(networks.examineFirewall())
     assert.equal(finding?.Level, 'ok')
-    assert.equal(finding.Message, 'ip6tables-nft closes 8080/tcp over IPv6')
+    assert.equal(finding.Message, 'iptables-nft closes 8080/tcp; ip6tables-nft closes 8080/tcp over IPv6')
   })
 })

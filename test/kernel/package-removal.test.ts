@@ -24,7 +24,7 @@ describe('removing the package', () => {
 
   /** A host with a firewall, on which skepd has networks. */
   async function start(): Promise<void> {
-    shell('iptables-nft -P FORWARD DROP; sysctl -qw net.ipv4.ip_forward=0')
+    shell('iptables-nft -P INPUT DROP; iptables-nft -P FORWARD DROP; sysctl -qw net.ipv4.ip_forward=0')
     const networks = await host.controller()
     await networks.recover(new Set())
     await networks.createNetwork({ name: 'own' })
@@ -42,7 +42,7 @@ describe('removing the package', () => {
     assert.equal(cleanNetwork(), '')
     assert.doesNotMatch(shell('ip rule'), /fwmark/)
     assert.deepEqual(interfaces(shell('ip -o link')), ['lo', 'uplink0'])
-    assert.equal(shell('nft list tables inet'), '')
+    assert.doesNotMatch(shell('nft list tables; tc filter show dev lo egress'), /skep|mirred/)
     assert.equal(shell('iptables-nft -S FORWARD'), '-P FORWARD DROP\n')
     assert.equal(forwarding(), '0')
   })

@@ -2,9 +2,6 @@ import { isIP } from 'node:net'
 
 /** Addresses in the kernel's format: bytes in network order. */
 
-/** The wildcard address of a family, for binding. */
-export const anyAddress = { 4: '0.0.0.0', 6: '::' } as const
-
 /** The 4 or 16 bytes of an IP address; throws `TypeError` for anything else. */
 export function parseAddress(text: string): Uint8Array {
   switch (isIP(text)) {

@@ -1,5 +1,6 @@
 import { closeSync, openSync } from 'node:fs'
 import { internal, StatusError } from '#base/errors.js'
+import type { NftChain } from '#model/firewall/nft-filters.js'
 import { cFunction } from './ffi.js'
 import type { CPointer } from './ffi.js'
 import { withoutSignals } from './signal-mask.js'
@@ -173,7 +174,7 @@ export class Nft implements Disposable {
 /** One object of nft's JSON output. Only the kinds that are read here have types. */
 export interface NftObject {
   table?: { family: string; name: string }
-  chain?: { family: string; table: string; name: string; type?: string; hook?: string; prio?: number; policy?: string }
+  chain?: NftChain
   rule?: { family: string; table: string; chain: string; handle: number; comment?: string; expr: unknown[] }
   set?: NftSet
   map?: NftSet

@@ -19,7 +19,7 @@ import { EndpointTable } from './endpoint-table.js'
 import { memberOf, publicEndpoint } from './endpoint-view.js'
 import type { Endpoint, Sandbox, SandboxPort } from './endpoint.js'
 import { HostFirewall, type FirewallState } from './firewall/host-firewall.js'
-import type { ServedPort } from './firewall/port-gaps.js'
+import type { ServedPort } from '#model/firewall/port-gaps.js'
 import { HostKernel } from './host-kernel.js'
 import { listNetworkParts } from './network-parts.js'
 import { OutboundIpv6 } from './outbound-ipv6.js'
@@ -454,6 +454,7 @@ export class NetworkController implements Disposable {
     await this.firewall.others.remove()
     await this.networks.tearDown()
     this.firewall.table.remove()
+    this.firewall.gate.remove()
     this.vxlanFilter.remove()
   }
 

@@ -1,3 +1,4 @@
+import type { Family } from '#base/ip-family.js'
 /**
  * The plain values that the engine's networking exchanges with others. Addresses are text (`172.17.0.2`, `fd00::2`),
  * prefixes are `172.17.0.0/16`, times are milliseconds since the Unix epoch.
@@ -6,7 +7,7 @@
 import type { EndpointRole } from '#model/engine-api/network.js'
 
 /** An IP version. */
-export type Family = 4 | 6
+export type { Family }
 
 export const Protocol = { tcp: 'tcp', udp: 'udp', sctp: 'sctp' } as const
 export type Protocol = (typeof Protocol)[keyof typeof Protocol]

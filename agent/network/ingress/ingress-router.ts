@@ -91,7 +91,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
       if (network?.driver !== 'bridge' || network.adoptedDevice) return network
       return { ...network, ownBridge: networks.bridgeDriver.options(network).device }
     })
-    this.table = new IngressTable(kernel)
+    this.table = new IngressTable(kernel, () => controller.firewall.gate.isOn)
     this.localRoutes = new LocalRoutes(kernel, deps.log)
     this.stale = new StaleFlows({
       open: () => kernel.run(() => new TrackedFlows()),

@@ -1,6 +1,7 @@
 import { parseAddress } from '#engine/kernel/address-bytes.js'
 import { nativeU32 } from '#engine/kernel/netlink-message.js'
 import type { ElementChange, NftElement } from '#engine/kernel/nft-elements.js'
+import { askRule } from '#engine/network/firewall/gate-ruleset.js'
 import { guardChains, type PortGuard } from '#engine/network/firewall/port-guards.js'
 import { boundAddressOf } from '#model/networks/port-access.js'
 import type { PortAccess } from '#model/service.js'
@@ -52,8 +53,19 @@ export function removeIngressTables(): string {
   return ingressTables.map((table) => `table inet ${table}\ndelete table inet ${table}`).join('\n')
 }
 
-/** The rules for ports with this many backends: they choose one for each flow at random. `isGuarded`: the table has guards. */
-export function addIngressSize(table: string, backends: number, isGuarded = false): string {
+export interface IngressSettings {
+  /** Whether the table has guards. */
+  isGuarded?: boolean
+  /** Whether a stranger's connection has to pass the host's input rules. */
+  asksFirewall?: boolean
+}
+
+/** The rules for ports with this many backends: they choose one for each flow at random. */
+export function addIngressSize(
+  table: string,
+  backends: number,
+  { isGuarded, asksFirewall }: IngressSettings = {},
+): string {
   // The mark carries the random number to the next rule, and the bit that routes into the ingress network. A change
   // between two look-ups may have removed the chosen backend. Then use the first, which exists while there is any.
   const draws =
@@ -64,6 +76,7 @@ export function addIngressSize(table: string, backends: number, isGuarded = fals
       const ip = family === 4 ? 'ip' : 'ip6'
       return [
         `add chain ${chain}`,
+        ...(asksFirewall ? [`add rule ${chain} ${askRule()}`] : []),
         ...draws.flatMap((draw) => [
           `add rule ${chain} meta mark set ${draw} ct mark set ct mark or ${ingressMarkText}`,
           ...(isGuarded

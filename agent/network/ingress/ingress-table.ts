@@ -11,7 +11,7 @@ import {
   ingressTables,
   removeIngressTables,
 } from './ingress-ruleset.js'
-import type { IngressPort } from './ingress-ruleset.js'
+import type { IngressPort, IngressSettings } from './ingress-ruleset.js'
 import { usualSizes } from '../vip/backends.js'
 
 /** The number of ports that are loaded at once, which takes some milliseconds. */
@@ -22,9 +22,12 @@ export class IngressTable implements Disposable {
   private elements: NftElements | undefined
   private table: string = ingressTables[0]
   private sizes = new Set<number>()
-  private isGuarded = false
+  private settings: IngressSettings = {}
 
-  constructor(private readonly kernel: HostKernel) {}
+  constructor(
+    private readonly kernel: HostKernel,
+    private readonly asksFirewall: () => boolean = () => false,
+  ) {}
 
   /**
    * Loads everything into a new table in chunks, and then removes the old one, so that rules always exist. `more`
@@ -40,11 +43,11 @@ export class IngressTable implements Disposable {
     const present = elements.tables()
     this.table = ingressTables.find((name) => !present.includes(name)) ?? ingressTables[0]
     this.sizes = new Set(usualSizes)
-    this.isGuarded = guards.length > 0
+    this.settings = { isGuarded: guards.length > 0, asksFirewall: this.asksFirewall() }
     this.kernel.nft.run(
       [
         emptyIngressTable(this.table, local, guards),
-        ...usualSizes.map((size) => addIngressSize(this.table, size, this.isGuarded)),
+        ...usualSizes.map((size) => addIngressSize(this.table, size, this.settings)),
       ].join('\n'),
     )
     elements.change(more(this.table))
@@ -66,7 +69,7 @@ export class IngressTable implements Disposable {
         .filter((size) => !this.sizes.has(size)),
     )
     if (sizes.size > 0)
-      this.kernel.nft.run([...sizes].map((size) => addIngressSize(this.table, size, this.isGuarded)).join('\n'))
+      this.kernel.nft.run([...sizes].map((size) => addIngressSize(this.table, size, this.settings)).join('\n'))
     for (const size of sizes) this.sizes.add(size)
     this.elements?.change(changeIngressPorts(this.table, before, after))
   }

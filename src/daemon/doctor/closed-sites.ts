@@ -3,6 +3,7 @@ import { listSome } from '#base/list-some.js'
 import { httpSettingsIn } from '#manager/http/rules/http-settings.js'
 import { listRoutes } from '#manager/http/status.js'
 import type { ReadTx } from '#manager/store/store.js'
+import { describeOpening } from '#model/firewall/closed-ports.js'
 import { routeUrl } from '#model/http/http-settings.js'
 import { isPrivateName } from '#model/http/private-names.js'
 import { isPublicRoute } from '#model/http/public-routes.js'
@@ -14,6 +15,7 @@ import { usualPorts } from '../http/visit.js'
 /** A site that is meant for everybody. */
 interface PublicSite {
   title: string
+  isRoute: boolean
   port: number
   /** Those of its name. Empty for a published port, and for a name that does not resolve. */
   addresses: readonly string[]
@@ -74,6 +76,7 @@ function listPublicSites(
     .filter(({ service, route }) => seesService(service.id) && isPublicRoute(route))
     .map(({ route }) => ({
       title: routeUrl(route, settings),
+      isRoute: true,
       port: route.https === 'off' ? settings.httpPort : settings.httpsPort,
       addresses: addressesOfNames.get(route.name) ?? [],
     }))
@@ -82,7 +85,7 @@ function listPublicSites(
     .flatMap(({ id, spec, endpoint }) =>
       (endpoint?.ports ?? [])
         .filter((port) => port.protocol === 'tcp' && isPublicPort(port.access) && seesService(id))
-        .map(({ publishedPort: port }) => ({ title: spec.name, port, addresses: [] })),
+        .map(({ publishedPort: port }) => ({ title: spec.name, isRoute: false, port, addresses: [] })),
     )
   return [...routes, ...ports]
 }
@@ -115,13 +118,16 @@ function describeObstacles(obstacles: readonly Obstacle[]): Finding[] {
   const list = (nameOf: (one: Obstacle) => string): string => listSome([...new Set(obstacles.map(nameOf))])
   const [sites, hosts] = [list(({ site }) => site.title), list(({ host }) => host.Hostname)]
   const family = obstacles.some(({ closed }) => closed.IsMainFamily) ? '' : ' over IPv6'
-  return obstacles.slice(0, 1).map(({ closed: { Port, Firewall, Command }, extent, level }) => {
-    const keep = /^(ufw|firewalld)$/.test(Firewall) ? '' : ', and save the rule for the next boot'
+  return obstacles.slice(0, 1).map(({ site, closed, extent, level }) => {
+    const { Port, Firewall } = closed
+    const opening = describeOpening(closed, hosts)
     return {
       Check: 'visitors',
       Level: level,
       Message: `${extent === 'all' ? 'Visitors' : 'Some visitors'} cannot reach ${sites}. The firewall of ${hosts} (${Firewall}) closes port ${Port}/tcp${family}.`,
-      Remedy: `Run "${Command}" on ${hosts}${keep}.`,
+      Remedy: site.isRoute
+        ? `Run ${opening}.`
+        : `If the port is meant for everybody, run ${opening}. Otherwise publish it on 127.0.0.1.`,
     }
   })
 }

@@ -1,11 +1,11 @@
 import { groupBy } from '#base/group.js'
 import { familyOf } from '#base/ip-family.js'
 import { listSome } from '#base/list-some.js'
-import type { GuardedPort } from '#engine/network/firewall/closed-ports.js'
-import { usersChain } from '#engine/network/firewall/filter-table.js'
+import { listClosedPorts, type GuardedPort } from '#model/firewall/closed-ports.js'
+import { usersChain } from '#model/firewall/filter-table.js'
 import type { FirewallState } from '#engine/network/firewall/host-firewall.js'
 import { containerMark, refusalMemoryMinutes } from '#engine/network/firewall/host-ruleset.js'
-import type { PortGap } from '#engine/network/firewall/port-gaps.js'
+import type { PortGap } from '#model/firewall/port-gaps.js'
 import type { RefusedForward } from '#engine/network/firewall/refused-forwards.js'
 import type { Finding, HostReport } from '#model/monitoring/doctor-report.js'
 import type { ProblemCode } from '#model/monitoring/problem-codes.js'
@@ -30,9 +30,10 @@ export function firewallFindings(state: FirewallState): Finding[] {
 
 /** A closed port is no fault of the host, because visitors may come through another one. */
 function describeGuarded(guarded: readonly GuardedPort[]): string[] {
-  const isRepeated = ({ port, family, firewall, admits }: GuardedPort): boolean =>
-    family === 6 &&
-    guarded.some((one) => one.family === 4 && one.port === port && one.firewall === firewall && one.admits === admits)
+  const keyOf = ({ port, protocol, firewall, admits }: GuardedPort): string =>
+    `${port}/${protocol} ${firewall} ${admits}`
+  const isRepeated = (port: GuardedPort): boolean =>
+    port.family === 6 && guarded.some((one) => one.family === 4 && keyOf(one) === keyOf(port))
   const sentenceOf = ({ firewall, admits, family }: GuardedPort, ports: string): string =>
     `${firewall} ${admits === 'nobody' ? 'closes' : 'admits only some clients to'} ${ports}${family === 6 ? ' over IPv6' : ''}`
   const groups = groupBy(
@@ -40,21 +41,13 @@ function describeGuarded(guarded: readonly GuardedPort[]): string[] {
     (one) => sentenceOf(one, ''),
   )
   return [...groups.values()].flatMap((same) => {
-    const names = same.map(({ port }) => `${port}/tcp`)
+    const names = same.map(({ port, protocol }) => `${port}/${protocol}`)
     return same.slice(0, 1).map((first) => sentenceOf(first, listSome(names, namedMax)))
   })
 }
 
 export function reportClosedPorts({ guarded }: FirewallState): Pick<HostReport, 'ClosedPorts'> {
-  const ClosedPorts = guarded
-    .filter(({ admits }) => admits === 'nobody')
-    .map(({ port, addresses, isMainFamily, firewall, command }) => ({
-      Port: port,
-      Addresses: addresses,
-      IsMainFamily: isMainFamily,
-      Firewall: firewall,
-      Command: command,
-    }))
+  const ClosedPorts = listClosedPorts(guarded.filter(({ protocol }) => protocol === 'tcp'))
   return ClosedPorts.length > 0 ? { ClosedPorts } : {}
 }
 

@@ -1,8 +1,7 @@
-import { familyOf } from '#base/ip-family.js'
+import { anyAddress, familyOf } from '#base/ip-family.js'
 import type { ClusterTables } from '#agent/network/tables/cluster-tables.js'
-import { anyAddress } from '#engine/kernel/address-bytes.js'
 import { ingressDevice } from '#engine/network/firewall/ingress-marks.js'
-import type { ServedPort } from '#engine/network/firewall/port-gaps.js'
+import type { ServedPort } from '#model/firewall/port-gaps.js'
 import { boundAddressOf, familiesOf } from '#model/networks/port-access.js'
 
 const families = [4, 6] as const

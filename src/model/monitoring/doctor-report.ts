@@ -25,8 +25,10 @@ export interface HostReport {
   Findings: Finding[]
 }
 
-/** A TCP port of the proxy or of a relay that a firewall of the host closes to everybody, in one IP family. */
+/** A port that a firewall of the host closes to everybody, in one IP family. */
 export interface ClosedPort {
+  /** Absent means TCP. */
+  Protocol?: string | undefined
   Port: number
   /** The host's addresses in that family. */
   Addresses: string[]

@@ -36,14 +36,21 @@ const texts = listOf(text)
 /** A word that is only shown to users, so a later release may send others. */
 const anyWord = <Word extends string>(): Check<Word> => text as Check<Word>
 
+export const closedPort = complete<ClosedPort>({
+  Protocol: maybe(text),
+  Port: count,
+  Addresses: texts,
+  IsMainFamily: flag,
+  Firewall: text,
+  Command: text,
+})
+
 const reportFields = shape<Partial<HostReport>>({
   Hostname: text,
   NodeID: text,
   DataPathMtu: whole,
   HasWorkingTunnels: flag,
-  ClosedPorts: listOf(
-    complete<ClosedPort>({ Port: count, Addresses: texts, IsMainFamily: flag, Firewall: text, Command: text }),
-  ),
+  ClosedPorts: listOf(closedPort),
   Findings: listOf(
     // Only the findings of a manager about services have a failure.
     complete<Omit<Finding, 'Failure'>>({

@@ -56,6 +56,13 @@ export const questions = {
     body: nothing,
     answer: json(host.hostOpenPorts, 1024 * 1024),
   }),
+  /** Which of these ports the node's firewall would close. */
+  closedPorts: once({
+    kind: 'closed-ports',
+    timeoutMs: 2_000,
+    body: json(listOf(host.portClaim)),
+    answer: json(listOf(host.closedPort), 256 * 1024),
+  }),
   trace: query({
     kind: 'trace',
     body: json(host.traceRequest),

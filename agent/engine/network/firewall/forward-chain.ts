@@ -1,5 +1,5 @@
-import { isUsersJump, hasUsersRules, parseRule, rulesOf, usersChain } from './filter-table.js'
-import type { FilterRule, FilterTable } from './filter-table.js'
+import { isUsersJump, hasUsersRules, parseRule, rulesOf, usersChain } from '#model/firewall/filter-table.js'
+import type { FilterRule, FilterTable } from '#model/firewall/filter-table.js'
 import { acceptedFlowMark, containerMark } from './host-ruleset.js'
 
 /*

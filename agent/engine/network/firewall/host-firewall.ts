@@ -2,15 +2,18 @@ import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { httpDevice } from '#model/http/http-network.js'
 import { readSysctl } from '../../kernel/sysctl.js'
-import { findGuardedPorts, mayClosePorts, type GuardedPort } from './closed-ports.js'
-import { hasUsersRules } from './filter-table.js'
+import type { PortClaim } from '#model/hosts/port-holder.js'
+import type { ClosedPort } from '#model/monitoring/doctor-report.js'
+import { findGuardedPorts, listClosedPorts, mayClosePorts, type GuardedPort } from '#model/firewall/closed-ports.js'
+import { hasUsersRules } from '#model/firewall/filter-table.js'
 import { Forwarding } from './forwarding.js'
 import { routedAmong } from '../host-addresses.js'
 import type { HostKernel } from '../host-kernel.js'
 import { keepHalfClosedConnections } from './half-closed.js'
 import type { TableSettings } from './host-ruleset.js'
 import { HostTable } from './host-table.js'
-import { findPortGaps, type Entrance, type ServedPort, type PortGap } from './port-gaps.js'
+import { InputGate } from './input-gate.js'
+import { findPortGaps, servedPortOf, type Entrance, type ServedPort, type PortGap } from '#model/firewall/port-gaps.js'
 import { listRefusedForwards, type RefusedForward } from './refused-forwards.js'
 import { ingressDevice } from './ingress-marks.js'
 import { TableGuard } from './table-guard.js'
@@ -40,7 +43,7 @@ export interface FirewallState {
   /** The programs of iptables in which nothing jumps to those rules. */
   unreached: readonly string[]
   gaps: readonly PortGap[]
-  /** The ports of the proxy and of relays from which other firewalls keep strangers. */
+  /** The ports from which other firewalls keep strangers. */
   guarded: readonly GuardedPort[]
   refused: readonly RefusedForward[]
 }
@@ -56,6 +59,7 @@ export class HostFirewall implements Disposable {
   readonly forwarding: Forwarding
   /** Lets packets of containers pass the firewalls of other programs. */
   readonly others: OtherFirewalls
+  readonly gate: InputGate
   private readonly tableName: string
 
   constructor(private readonly deps: HostFirewallDeps) {
@@ -70,7 +74,10 @@ export class HostFirewall implements Disposable {
         this.others.changed()
       },
     })
+    const gateName = `${tableName}-gate`
+    this.gate = new InputGate({ kernel, name: gateName, bridges: () => this.table.bridges })
     const settings = (): TableSettings => ({
+      asksFirewall: this.gate.isOn,
       leaveLoopback6: this.servesLoopback6,
       closed: this.forwarding.closed,
       ...(options.acceptedMark && { acceptedMark: options.acceptedMark }),
@@ -80,14 +87,19 @@ export class HostFirewall implements Disposable {
     })
     this.table = new HostTable(kernel.nft, tableName, log, settings, (addresses) => routedAmong(kernel, addresses))
     this.guard = new TableGuard({ ...deps, table: tableName, onOthers: () => this.others.changed() })
+    this.guard.add(gateName, () => this.gate.restore())
     this.guard.add(tableName, () => this.table.restore())
     this.others = new OtherFirewalls({
       ...deps,
       tableName,
       untouched: options.unruled ?? [],
       closed: () => this.forwarding.closed,
+      onChecked: () => {
+        if (this.switchGateOn()) this.guard.reloadAll()
+      },
       devices: () => [...this.table.bridges, ...(kernel.links.find(ingressDevice) ? [ingressDevice] : [])],
     })
+    this.switchGateOn()
   }
 
   /**
@@ -114,7 +126,8 @@ export class HostFirewall implements Disposable {
       findDrift: () => (this.table.hasMovedAddress ? 'an address has moved' : undefined),
       applyAll: () => this.table.restore(),
     }
-    this.deps.repairs.watch(() => [part, guards])
+    this.deps.repairs.watch(() => [part, guards, this.gate.part])
+    await this.deps.repairs.reconcile(this.gate.part)
     await this.others.start()
   }
 
@@ -136,6 +149,24 @@ export class HostFirewall implements Disposable {
     }
   }
 
+  /** Which of these ports, open or not, the host's firewall closes to everybody. */
+  async listClosed(claims: readonly PortClaim[]): Promise<ClosedPort[]> {
+    await this.others.catchUp()
+    const filters = this.others.listInputFilters().filter(mayClosePorts)
+    if (filters.length === 0) return []
+    return listClosedPorts(findGuardedPorts(filters, claims.map(servedPortOf), this.listEntrances()))
+  }
+
+  /**
+   * Returns whether it has just done so. Without root or without rules, programs of the host take the connections, and obey
+   * the firewall by themselves.
+   */
+  private switchGateOn(): boolean {
+    const { kernel, options } = this.deps
+    if (this.gate.isOn || kernel.publishesElsewhere || options.unruled?.length === 2) return false
+    return (this.gate.isOn = this.others.hasInputRules)
+  }
+
   /** Without link-local addresses, which every device has, also on a host without IPv6 clients. */
   private listEntrances(): Entrance[] {
     const { links } = this.deps.kernel
@@ -153,5 +184,6 @@ export class HostFirewall implements Disposable {
   [Symbol.dispose](): void {
     this.guard[Symbol.dispose]()
     this.others[Symbol.dispose]()
+    this.gate[Symbol.dispose]()
   }
 }

@@ -1,5 +1,7 @@
+import { getOrCreate } from '#base/get-or-create.js'
 import { outboundPrefixes } from '../outbound-prefixes.js'
 import type { Family, PortRestriction, Protocol } from '../types.js'
+import { askRule, isAdmittedCopy } from './gate-ruleset.js'
 import { ingressDevice, keepSourceMark } from './ingress-marks.js'
 import { guardChains } from './port-guards.js'
 
@@ -66,6 +68,8 @@ export interface PortForward {
 }
 
 export interface TableSettings {
+  /** Whether a stranger's connection has to pass the host's input rules: see gate-ruleset.ts. */
+  asksFirewall?: boolean
   /** Connections to ::1 are not redirected. */
   leaveLoopback6?: boolean
   /**
@@ -104,7 +108,7 @@ export function fullTable(
     skeleton(table, settings),
     guardsOf(table, forwards, settings),
     ...networks.map((network) => addNetwork(table, network)),
-    addForwards(table, forwards),
+    addForwards(table, forwards, settings),
     settings.directRouting ? changeDirectPorts('add', table, forwards) : '',
     addOpenings(table, openings),
   ]
@@ -127,11 +131,11 @@ export function addNetwork(table: string, network: TableNetwork): string {
 export function removeNetwork(table: string, network: TableNetwork): string {
   return networkCommands('delete', table, network)
 }
-export function addForwards(table: string, forwards: readonly PortForward[]): string {
-  return forwardCommands('add', table, forwards)
+export function addForwards(table: string, forwards: readonly PortForward[], settings: TableSettings = {}): string {
+  return forwardCommands('add', table, forwards, settings)
 }
-export function removeForwards(table: string, forwards: readonly PortForward[]): string {
-  return forwardCommands('delete', table, forwards)
+export function removeForwards(table: string, forwards: readonly PortForward[], settings: TableSettings = {}): string {
+  return forwardCommands('delete', table, forwards, settings)
 }
 /** The ports that others reach at the containers' own addresses. */
 export function changeDirectPorts(verb: 'add' | 'delete', table: string, forwards: readonly PortForward[]): string {
@@ -157,10 +161,8 @@ export function deleteTable(table: string): string {
   return `table inet ${table}\ndelete table inet ${table}`
 }
 
-function skeleton(
-  table: string,
-  { leaveLoopback6 = false, closed = [], acceptedMark, unruled = [], directRouting = false }: TableSettings,
-): string {
+function skeleton(table: string, settings: TableSettings): string {
+  const { leaveLoopback6 = false, closed = [], acceptedMark, unruled = [], directRouting, asksFirewall } = settings
   const transports = 'meta l4proto { tcp, udp, sctp }'
   const pass = unruled.map((family) => `\n    meta nfproto ipv${family} accept comment "see --iptables"`).join('')
   return `table inet ${table} {
@@ -181,7 +183,7 @@ ${directRouting ? directSets : ''}  map any4 { type inet_proto . inet_service : 
   map any6 { type inet_proto . inet_service : ipv6_addr . inet_service; }
   map host4 { type ipv4_addr . inet_proto . inet_service : ipv4_addr . inet_service; }
   map host6 { type ipv6_addr . inet_proto . inet_service : ipv6_addr . inet_service; }
-
+${asksFirewall ? keySets : ''}
   chain raw-prerouting {
     type filter hook prerouting priority raw; policy accept;
     ip daddr 127.0.0.0/8 iifname != "lo" jump loopback
@@ -190,7 +192,7 @@ ${directRouting ? directSets : ''}  map any4 { type inet_proto . inet_service : 
     iifname @bridges drop comment "route_localnet is on for published ports: keep containers off the host's loopback"
     iifname "${ingressDevice}" drop
   }
-  chain publish {
+  chain publish {${asksFirewall ? askRules : ''}
     ${transports} dnat ip to ip daddr . meta l4proto . th dport map @host4
     ${transports} dnat ip to meta l4proto . th dport map @any4
     ${transports} dnat ip6 to ip6 daddr . meta l4proto . th dport map @host6
@@ -229,7 +231,7 @@ ${directRouting ? directSets : ''}  map any4 { type inet_proto . inet_service : 
 ${acceptedMark ? markRule(acceptedMark) : ''}${directRouting ? directRules : ''}    meta nfproto ipv4 oifname @unprotected4 accept comment "gateway mode nat-unprotected"
     meta nfproto ipv6 oifname @unprotected6 accept
     oifname @bridges drop comment "other networks, and the outside past the published ports"${closed.length > 0 ? pretenders : ''}
-  }${closed.length > 0 ? closedChain(closed) : ''}
+  }${closed.length > 0 ? closedChain(closed, settings) : ''}
   chain output-filter {
     type filter hook output priority filter; policy accept;
     oifname @bridges icmp type redirect drop comment "a hairpin must not teach containers a way around the host"
@@ -250,6 +252,21 @@ ${acceptedMark ? markRule(acceptedMark) : ''}${directRouting ? directRules : ''}
   }
 }`
 }
+
+/** Before Linux 6.5, a rule cannot ask whether a map has a key. */
+const keySets = `  set any4-keys { type inet_proto . inet_service; }
+  set any6-keys { type inet_proto . inet_service; }
+  set host4-keys { type ipv4_addr . inet_proto . inet_service; }
+  set host6-keys { type ipv6_addr . inet_proto . inet_service; }
+`
+const askRules = [
+  'meta nfproto ipv4 meta l4proto . th dport @any4-keys ',
+  'meta nfproto ipv6 meta l4proto . th dport @any6-keys ',
+  'ip daddr . meta l4proto . th dport @host4-keys ',
+  'ip6 daddr . meta l4proto . th dport @host6-keys ',
+]
+  .map((isPublished) => `\n    ${askRule(isPublished)}`)
+  .join('')
 
 const directSets = `  set direct4 { type ipv4_addr . inet_proto . inet_service; }
   set direct6 { type ipv6_addr . inet_proto . inet_service; }
@@ -277,7 +294,7 @@ const pretenders = `
  * translation. So must those that a rule of iptables has accepted. Kernels before 5.7 do not show there where a packet
  * came from: they drop nothing.
  */
-function closedChain(families: readonly Family[]): string {
+function closedChain(families: readonly Family[], { asksFirewall }: TableSettings): string {
   const devices = `@${refusedSet} { meta nfproto . iifname . oifname }`
   const isAccepted = `ct mark and ${acceptedFlowMark} == ${acceptedFlowMark}`
   return `
@@ -288,7 +305,7 @@ function closedChain(families: readonly Family[]): string {
   }
   chain closed {
     type filter hook postrouting priority 200; policy accept;
-    ct state established,related accept
+    ct state established,related accept${asksFirewall ? `\n    ${isAdmittedCopy} accept` : ''}
     ${isAccepted} delete ${devices}
     ${isAccepted} ct mark set ct mark xor ${acceptedFlowMark} accept comment "a rule of iptables has accepted it"
     ct status snat accept
@@ -318,17 +335,22 @@ function networkCommands(verb: 'add' | 'delete', table: string, network: TableNe
   return lines.join('\n')
 }
 
-function forwardCommands(verb: 'add' | 'delete', table: string, forwards: readonly PortForward[]): string {
+function forwardCommands(
+  verb: 'add' | 'delete',
+  table: string,
+  forwards: readonly PortForward[],
+  { asksFirewall }: TableSettings,
+): string {
   const elements = new Map<string, string[]>()
+  const add = (set: string, element: string): number => getOrCreate(elements, set, () => []).push(element)
   for (const { protocol, hostIp, hostPort, targetIp, targetPort } of forwards) {
     if (targetIp === '') continue
     const family = targetIp.includes(':') ? '6' : '4'
     const isAnyAddress = hostIp === '0.0.0.0' || hostIp === '::'
     const key = `${isAnyAddress ? '' : `${hostIp} . `}${protocol} . ${hostPort}`
     const map = `${isAnyAddress ? 'any' : 'host'}${family}`
-    const list = elements.get(map) ?? []
-    list.push(verb === 'add' ? `${key} : ${targetIp} . ${targetPort}` : key)
-    elements.set(map, list)
+    add(map, verb === 'add' ? `${key} : ${targetIp} . ${targetPort}` : key)
+    if (asksFirewall) add(`${map}-keys`, key)
   }
   return [...elements].map(([map, list]) => `${verb} element inet ${table} ${map} { ${list.join(', ')} }`).join('\n')
 }

@@ -67,7 +67,12 @@ export class HostTable {
     const added = this.withArrivalAddresses(wanted)
     const gone = this.withArrivalAddresses(removed).filter((forward) => this.forwards.has(keyOf(forward)))
     if (added.length === 0 && gone.length === 0) return
-    const commands = [removeForwards(this.name, gone), addForwards(this.name, added), this.directChanges(added, gone)]
+    const settings = this.settings()
+    const commands = [
+      removeForwards(this.name, gone, settings),
+      addForwards(this.name, added, settings),
+      this.directChanges(added, gone),
+    ]
       .filter((part) => part !== '')
       .join('\n')
     // The guards of private ports are rules, and not elements.

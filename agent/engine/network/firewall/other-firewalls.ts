@@ -5,25 +5,36 @@ import { Sequencer } from '#base/sequencer.js'
 import { execOk } from '#sys/exec.js'
 import type { HostKernel } from '../host-kernel.js'
 import type { Family } from '../types.js'
-import type { InputFilter } from './closed-ports.js'
-import { hasUsersRules, isUsersJump, parseFilterTable, rulesOf, usersChain, type FilterTable } from './filter-table.js'
+import type { InputFilter } from '#model/firewall/closed-ports.js'
+import {
+  hasUsersRules,
+  isUsersJump,
+  parseFilterTable,
+  rulesOf,
+  usersChain,
+  type FilterTable,
+} from '#model/firewall/filter-table.js'
 import { acceptsContainers, clearForwardChain, completeForwardChain } from './forward-chain.js'
 import { containerMark } from './host-ruleset.js'
 import { familyNames, hasFilterTable, iptablesPrograms, listUsualPrograms } from './iptables-programs.js'
 import type { IptablesProgram } from './iptables-programs.js'
-import { readNftFilters, type NftChain, type NftFilter } from './nft-filters.js'
-import type { FamilyTable } from './port-gaps.js'
+import { readNftTable } from './nft-table.js'
+import {
+  filtersInput,
+  reloadTable,
+  translateNftFilters,
+  type NftChain,
+  type NftFilter,
+} from '#model/firewall/nft-filters.js'
+import type { FamilyTable } from '#model/firewall/port-gaps.js'
 
 /** As nft prints the mark. */
 const markInLists = '0x08000000'
 /** Some 400,000 rules. */
 const listingBytesMax = 32 * 1024 * 1024
 
-/** firewalld's zone whose interfaces may send everywhere. Published ports pass it without. */
+/** firewalld's zone whose interfaces may send everywhere. Translated connections pass without it. */
 const zone = 'trusted'
-
-/** While firewalld reloads, this table of its own drops everything. */
-const reloadTable = 'firewalld_policy_drop'
 
 /** The kernel reports changes of nftables. The old iptables has to be polled. */
 const checkPeriodMs = 5_000
@@ -43,6 +54,7 @@ export interface OtherFirewallsDeps {
   untouched: readonly Family[]
   /** Families in which skep's table drops what the host forwards for others. */
   closed: () => readonly Family[]
+  onChecked: () => void
 }
 
 /** The filter table as iptables or ip6tables has printed it, and as it was parsed. */
@@ -52,9 +64,9 @@ interface Listing {
 }
 
 /**
- * Lets packets of containers pass other firewalls of this host, as Docker does: ufw, firewalld and another engine drop
- * all that is forwarded. The daemon's own table marks what belongs to containers and decides what may pass. Also keeps
- * the chain DOCKER-USER in force.
+ * Lets packets of containers pass the forwarding rules of other firewalls: ufw, firewalld and another engine drop all
+ * that is forwarded. The daemon's own table marks what belongs to containers and decides what may pass. Also keeps the
+ * chain DOCKER-USER in force. For their input rules, see input-gate.ts.
  */
 export class OtherFirewalls implements Disposable {
   private readonly work = new Sequencer()
@@ -75,7 +87,19 @@ export class OtherFirewalls implements Disposable {
   /** The programs that have rules, with undefined for one that cannot list them. */
   private readonly listings = new Map<IptablesProgram, Listing | undefined>()
 
-  constructor(private readonly deps: OtherFirewallsDeps) {}
+  constructor(private readonly deps: OtherFirewallsDeps) {
+    this.readChains()
+  }
+
+  /**
+   * Whether rules may judge the host's own packets, whatever they say. The kernel does not report the changes of the old
+   * iptables, so its table counts before it has a rule.
+   */
+  get hasInputRules(): boolean {
+    const isOld = (program: IptablesProgram): boolean =>
+      program.backend === 'legacy' && hasFilterTable(this.deps.kernel, program)
+    return this.input.chains.length > 0 || iptablesPrograms.some(isOld)
+  }
 
   /** The firewalls that have a rule for containers now. */
   get names(): readonly string[] {
@@ -182,6 +206,7 @@ export class OtherFirewalls implements Disposable {
       ])
       if (this.closed) return
       this.notePassed()
+      this.deps.onChecked()
       const reason = results.flatMap((one) => (one.status === 'rejected' ? [messageOf(one.reason)] : [])).join('; ')
       if (reason !== '') this.nftChanged = true
       if (reason !== '' && reason !== this.lastFailure)
@@ -200,20 +225,24 @@ export class OtherFirewalls implements Disposable {
   }
 
   private async openNftables(): Promise<void> {
-    const { kernel, tableName } = this.deps
-    const chains = kernel.nft
-      .list('list chains')
-      .flatMap(({ chain }) => (chain && chain.table !== reloadTable ? chain : []))
-    const filtersInput = ({ hook, type, table }: NftChain): boolean =>
-      hook === 'input' && type === 'filter' && !table.startsWith(tableName)
-    this.input = { chains: chains.filter(filtersInput) }
+    const chains = this.readChains()
     this.warnOfDroppingChains(chains)
     this.hasFirewalld = await this.openFirewalld()
   }
 
+  private readChains(): NftChain[] {
+    const { kernel, tableName } = this.deps
+    const chains = kernel.nft
+      .list('list chains')
+      .flatMap(({ chain }) => (chain && chain.table !== reloadTable ? chain : []))
+    this.input = { chains: chains.filter((chain) => filtersInput(chain, tableName)) }
+    return chains
+  }
+
   private readFilters(chain: NftChain): NftFilter[] {
     try {
-      return readNftFilters(this.deps.kernel.nft, chain)
+      const table = readNftTable(this.deps.kernel.nft, chain.family, chain.table)
+      return table ? translateNftFilters(chain, table) : []
     } catch (thrown) {
       // The table may just have been deleted, which causes another check.
       this.deps.log.warn('cannot read a table of nftables', { table: chain.table, reason: messageOf(thrown) })

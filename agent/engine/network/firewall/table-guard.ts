@@ -96,6 +96,11 @@ export class TableGuard implements Disposable {
     else this.timer ??= this.deps.clock.setTimer(waitMs, () => this.restore())
   }
 
+  /** Loads all tables again, because their settings have changed. */
+  reloadAll(): void {
+    for (const part of this.parts.values()) void this.deps.repairs.attempt(part, part.applyAll)
+  }
+
   private restore(): void {
     this.timer?.cancel()
     this.timer = undefined

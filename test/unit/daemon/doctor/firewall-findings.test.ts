@@ -1,11 +1,11 @@
 import { strict as assert } from 'node:assert'
 import { firewallFindings } from '#daemon/doctor/firewall-findings.js'
 import { listProxyPorts } from '#daemon/doctor/served-ports.js'
-import { findGuardedPorts } from '#engine/network/firewall/closed-ports.js'
-import { parseFilterTable } from '#engine/network/firewall/filter-table.js'
+import { findGuardedPorts } from '#model/firewall/closed-ports.js'
+import { parseFilterTable } from '#model/firewall/filter-table.js'
 import { completeForwardChain } from '#engine/network/firewall/forward-chain.js'
 import type { FirewallState } from '#engine/network/firewall/host-firewall.js'
-import { findPortGaps, type ServedPort } from '#engine/network/firewall/port-gaps.js'
+import { findPortGaps, type ServedPort } from '#model/firewall/port-gaps.js'
 
 const quiet: FirewallState = {
   passed: [],

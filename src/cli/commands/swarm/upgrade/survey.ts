@@ -10,6 +10,7 @@ import { readFacts } from '../../../hosts/host-facts.js'
 import { nameOf, reachNodes, type NodeHost } from '../../../hosts/node-hosts.js'
 import { Packages, type ExaminedHost } from '../../../hosts/packages.js'
 import { readBackupFacts } from './backup-facts.js'
+import { listClosingPorts, obeysFirewallSince, type ClosingPort } from './closing-ports.js'
 
 export interface Target extends NodeHost, ExaminedHost {
   /** The release that the host ran when the command began, or before its daemon stopped. */
@@ -25,6 +26,7 @@ export interface Survey {
   packages: Packages
   /** The package is older than that of some hosts. */
   goesBack: boolean
+  closingPorts: ClosingPort[]
 }
 
 const byHand = 'upgrade it by hand, as docs/operate/upgrade.md says'
@@ -75,7 +77,11 @@ export async function surveySwarm(context: Context, packagePaths: readonly strin
       await checkBackupSteps(context, examined, faults)
     }
   }
-  return { targets, absent, packages, goesBack }
+  const firstObeying = isAtLeast(version, obeysFirewallSince)
+    ? targets.filter(({ release, facts }) => facts.info && !isAtLeast(release, obeysFirewallSince))
+    : []
+  const closing = await Promise.all(firstObeying.map((one) => faults.attempt(one.name, () => listClosingPorts(one))))
+  return { targets, absent, packages, goesBack, closingPorts: closing.flatMap((ports) => ports ?? []) }
 }
 
 const isUnreachable = ({ ManagerStatus: status }: Node): boolean => !!status && status.Reachability !== 'reachable'

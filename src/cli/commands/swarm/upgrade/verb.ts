@@ -8,7 +8,7 @@ import { configFolder } from '#client/config/contexts/endpoint.js'
 import { isAtLeast } from '#model/release.js'
 import { verb } from '../../../command.js'
 import type { Context } from '../../../context.js'
-import { Faults } from '../../../hosts/faults.js'
+import { Faults, warn } from '../../../hosts/faults.js'
 import { installPackage, runsPackage, stagePackage } from '../../../hosts/install.js'
 import { nameOf } from '../../../hosts/node-hosts.js'
 import {
@@ -30,7 +30,7 @@ export const upgrade = verb({
   name: 'upgrade',
   summary: 'Upgrade skep on all nodes over ssh, one at a time',
   details:
-    'Backs up the swarm to ~/.skep/backups, then upgrades the hosts, the leader last. After each host, waits for the quorum and for the tasks of all services. Containers keep running. Stops at the first failure, and prints the commands that finish the upgrade or take it back. Until the last manager is upgraded, --package with the number of the previous release goes back to the package that the hosts have kept.',
+    "Backs up the swarm to ~/.skep/backups, then upgrades the hosts, the leader last. After each host, waits for the quorum and for the tasks of all services. Containers keep running. First lists the published ports that the hosts' firewalls will close, and goes on only if --allow-degraded names their services and containers. Stops at the first failure, and prints the commands that finish the upgrade or take it back. Until the last manager is upgraded, --package with the number of the previous release goes back to the package that the hosts have kept.",
   flags: {
     ...serviceCheckFlags,
     ...packageFlags,
@@ -49,7 +49,8 @@ export const upgrade = verb({
     const passphrase = isAsked || goesBack ? undefined : await faults.attempt('backup', getPassphrase)
     // The services may be degraded by the very release that is taken back.
     const services = new ServiceCheck(() => !goesBack)
-    await services.begin(context, flags['allow-degraded'], Math.min(timeoutMs, settleTimeoutMs), faults)
+    const allowed = checkClosingPorts(context, survey, flags['allow-degraded'], faults)
+    await services.begin(context, allowed, Math.min(timeoutMs, settleTimeoutMs), faults)
     faults.throwIfAny()
 
     const pending = await listPending(context, survey)
@@ -84,6 +85,20 @@ export const upgrade = verb({
     )
   },
 })
+
+/** Adds a fault for each port that closes, unless its user is `allowed`. Returns those of them that are no containers. */
+function checkClosingPorts(
+  context: Context,
+  { closingPorts }: Survey,
+  allowed: readonly string[],
+  faults: Faults,
+): string[] {
+  for (const { host, user, text } of closingPorts) {
+    if (allowed.includes(user)) warn(context, host, text)
+    else faults.add(host, `${text}. To let it close, continue with --allow-degraded ${user}`)
+  }
+  return allowed.filter((name) => !closingPorts.some(({ user, isService }) => user === name && !isService))
+}
 
 /**
  * The hosts that need the package, in their order. Those that the swarm lacks come first, because the quorum needs them

@@ -1,7 +1,7 @@
 import { groupBy } from '#base/group.js'
-import { familyOf } from '#base/ip-family.js'
-import { anyAddress } from '../../kernel/address-bytes.js'
-import type { Family, Protocol } from '../types.js'
+import { anyAddress, familyOf, type Family } from '#base/ip-family.js'
+import type { PortClaim } from '../hosts/port-holder.js'
+import type { Protocol } from '../service.js'
 import { hasUsersRules, isUsersJump, rulesOf, usersChain, type FilterTable } from './filter-table.js'
 import { judgePacket, namesTargetPort, type StrangersPacket, type Verdict } from './filter-verdict.js'
 
@@ -15,6 +15,11 @@ export interface ServedPort {
   carrier: 'kernel' | 'relay' | 'proxy'
   /** Where they go. The address and the device are empty if they are not known. */
   target: { address: string; port: number; device: string }
+}
+
+/** A port of which only the host's end is known. */
+export function servedPortOf({ protocol, address, port }: PortClaim): ServedPort {
+  return { protocol, port, hostIp: address, carrier: 'kernel', target: { address: '', port, device: '' } }
 }
 
 /** An address at which clients reach the host. */

@@ -2,11 +2,25 @@
  * Reads the chains of nftables that filter packets for the host itself. Their rules are put into the terms of iptables, so
  * that one function follows a packet through both. The input is described in libnftables-json(5).
  */
-import type { Nft, NftObject } from '../../kernel/nft.js'
-import type { Family } from '../types.js'
+import type { Family } from '#base/ip-family.js'
 import type { Condition, FilterRule, FilterTable } from './filter-table.js'
 
-export type NftChain = NonNullable<NftObject['chain']>
+export interface NftChain {
+  family: string
+  table: string
+  name: string
+  type?: string
+  hook?: string
+  prio?: number
+  policy?: string
+}
+
+/** The contents of a table. */
+export interface NftTable {
+  /** The statements of each rule, by the names of the chains. */
+  chains: ReadonlyMap<string, readonly (readonly unknown[])[]>
+  readElements: ReadElements
+}
 
 /** A base chain, as the chain INPUT of a table for one IP family. */
 export interface NftFilter {
@@ -17,7 +31,7 @@ export interface NftFilter {
 
 type Json = Readonly<Record<string, unknown>>
 
-/** Returns the elements of a set or map, whose name begins with `@`. */
+/** Returns the elements of a set or map. */
 type ReadElements = (kind: 'set' | 'map', name: string) => readonly unknown[]
 
 const familiesOf: Readonly<Record<string, Family[]>> = { ip: [4], ip6: [6], inet: [4, 6] }
@@ -43,25 +57,21 @@ const asJson = (value: unknown): Json => (typeof value === 'object' && value !==
 /** The name of a regular chain in the tables that this module makes. The prefix keeps it apart from INPUT and the verdicts. */
 const regularName = (name: unknown): string => `chain ${String(name)}`
 
-export function readNftFilters(nft: Pick<Nft, 'list' | 'text'>, chain: NftChain): NftFilter[] {
-  const place = `${chain.family} ${chain.table}`
-  // Sets of banned addresses may be huge, and no address of a client matters here.
-  const terse = { withElements: false }
-  // nft 1.0.6 garbles the JSON of a table with flags, so only its chains are read in that form.
-  const text = nft.text(`list table ${place}`, terse)
-  if (/^\tflags .*\bdormant\b/m.test(text)) return []
-  const names = [...text.matchAll(/^\tchain (\S+) \{\n(?!\t\})/gm)].map(([, name = '']) => name)
-  const listed = names.map((name) => ({
-    key: name === chain.name ? 'INPUT' : regularName(name),
-    rules: nft.list(`list chain ${place} ${name}`, terse).flatMap(({ rule }) => rule ?? []),
-  }))
-  const readElements: ReadElements = (kind, name) =>
-    nft.list(`list ${kind} ${place} ${name.slice(1)}`).flatMap((object) => object[kind]?.elem ?? [])
+/** While firewalld reloads, this table of its own drops everything. */
+export const reloadTable = 'firewalld_policy_drop'
+
+/** Whether another program than skep judges the host's own packets there. `ownTable` begins the names of skep's tables. */
+export function filtersInput({ hook, type, table }: NftChain, ownTable: string): boolean {
+  return hook === 'input' && type === 'filter' && !table.startsWith(ownTable) && table !== reloadTable
+}
+
+export function translateNftFilters(chain: NftChain, { chains: listed, readElements }: NftTable): NftFilter[] {
   const policies = new Map([['INPUT', chain.policy === 'drop' ? 'DROP' : 'ACCEPT']])
   return (familiesOf[chain.family] ?? []).map((family) => {
     const translator = new RuleTranslator(family, readElements)
-    const chains = listed.map(
-      ({ key, rules }) => [key, rules.flatMap(({ expr }) => translator.translate(expr))] as const,
+    const chains = [...listed].map(
+      ([name, rules]) =>
+        [name === chain.name ? 'INPUT' : regularName(name), rules.flatMap((one) => translator.translate(one))] as const,
     )
     return { chain, family, table: { policies, chains: new Map(chains) } }
   })
@@ -93,7 +103,7 @@ class RuleTranslator {
     // A map of clients may be huge, and may accept some of them.
     if (asJson(asJson(key)['payload'])['field'] === 'saddr')
       return this.translate([{ match: { op: '==', left: key, right: '@clients' } }, { accept: null }], conditions)
-    const entries = asJson(data)['set'] ?? this.readElements('map', String(data))
+    const entries = asJson(data)['set'] ?? this.readElements('map', String(data).slice(1))
     return (entries as [unknown, unknown][]).flatMap(([right, verdict]) =>
       this.translate([{ match: { op: '==', left: key, right } }, verdict], conditions),
     )
@@ -145,7 +155,7 @@ class RuleTranslator {
 
   /** Writes each value as iptables would. Undefined if one has another form. */
   private listValues(right: unknown): string[] | undefined {
-    const elements = isNamed(right) ? this.readElements('set', right) : [asJson(right)['set'] ?? right].flat()
+    const elements = isNamed(right) ? this.readElements('set', right.slice(1)) : [asJson(right)['set'] ?? right].flat()
     const values = elements.map(textOf)
     return values.every((value) => value !== undefined) ? values : undefined
   }

@@ -1,6 +1,6 @@
-import { isSubnet } from '#model/networks/address-text.js'
-import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
-import type { Protocol } from '../types.js'
+import { isSubnet } from '../networks/address-text.js'
+import { containsAddress, parseSubnet } from '../networks/subnet.js'
+import type { Protocol } from '../service.js'
 import { rulesOf, type Condition, type FilterRule, type FilterTable } from './filter-table.js'
 
 /** The first packet of a stranger: a client whose address is in no subnet or set that a rule lists. */

@@ -1,0 +1,77 @@
+import { internal, messageOf } from '#base/errors.js'
+import type { HostKernel } from '../host-kernel.js'
+import type { Part } from '../repairs.js'
+import { gateTables, removeGateTables, type GateDevice } from './gate-ruleset.js'
+import { ReturnFilters } from './return-filters.js'
+
+export interface InputGateDeps {
+  kernel: HostKernel
+  /** The name of its tables. */
+  name: string
+  /** The bridges of containers, which reach published ports whatever the firewall says. */
+  bridges: () => readonly string[]
+}
+
+/**
+ * Holds published ports to the input rules of the host's firewall, as gate-ruleset.ts describes. It is off until the host
+ * has such rules, and then stays on until the next boot, so that no reload of a firewall opens a port. While a part of it
+ * is missing, the ports are closed.
+ */
+export class InputGate implements Disposable {
+  /** Whether the tables of published ports have to ask the firewall. */
+  isOn: boolean
+  private readonly filters: ReturnFilters
+  private applied: { devices: string; filters: number } | undefined
+
+  readonly part: Part = {
+    key: 'input gate',
+    trouble: "published ports are closed, because they cannot ask the host's firewall",
+    findDrift: () => this.findDrift(),
+    applyAll: () => this.restore(),
+  }
+
+  constructor(private readonly deps: InputGateDeps) {
+    this.isOn = deps.kernel.nft.hasTable('ip', deps.name)
+    this.filters = deps.kernel.run(() => new ReturnFilters())
+  }
+
+  /** Throws with the remedy if the kernel lacks a part. */
+  restore(): void {
+    if (!this.isOn) return
+    const devices = this.listDevices()
+    this.applied = undefined
+    try {
+      this.deps.kernel.nft.run(gateTables(this.deps.name, devices))
+      this.filters.replace(devices)
+    } catch (thrown) {
+      const modules = 'nft_dup_ipv4, nft_dup_ipv6, sch_ingress, cls_u32 and act_mirred'
+      throw internal(`${messageOf(thrown)}; the kernel needs the modules ${modules}`, thrown)
+    }
+    this.applied = { devices: JSON.stringify(devices), filters: this.filters.count() }
+  }
+
+  /** Removes it from the kernel, to uninstall. */
+  remove(): void {
+    if (!this.isOn) return
+    this.deps.kernel.nft.run(removeGateTables(this.deps.name))
+    this.filters.remove()
+  }
+
+  [Symbol.dispose](): void {
+    this.filters[Symbol.dispose]()
+  }
+
+  private findDrift(): string | undefined {
+    if (!this.isOn) return undefined
+    if (this.applied?.devices !== JSON.stringify(this.listDevices())) return "the host's devices have changed"
+    return this.applied.filters === this.filters.count() ? undefined : 'a filter of lo is missing'
+  }
+
+  /** The packets of a bridge's port or a bond's member arrive by the bridge or bond. */
+  private listDevices(): GateDevice[] {
+    const inner = new Set(['lo', ...this.deps.bridges()])
+    return [...this.deps.kernel.state.read().devices.values()]
+      .filter(({ name, master }) => master === 0 && !inner.has(name))
+      .map(({ index, name }) => ({ index, name }))
+  }
+}
