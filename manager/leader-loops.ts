@@ -11,6 +11,7 @@ import { oneOffLoop } from './activities/one-offs/loop.js'
 import { scheduleLoop } from './activities/schedules/schedule-loop.js'
 import { sleepLoop } from './activities/sleep/sleep-loop.js'
 import { allocatorLoop } from './allocator/allocator.js'
+import { changeoverLoop } from './allocator/changeover-loop.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
 import type { ReleasedAddresses } from './allocator/released-addresses.js'
 import { recoveryLoop } from './stack-copies/recovery/recovery-loop.js'
@@ -162,6 +163,7 @@ export function leaderLoops({
     roleManagerLoop(orchestration, raft),
     releaseLoop(orchestration),
     allocatorLoop({ ...orchestration, networkPlugins }, released),
+    changeoverLoop(orchestration),
     volumeLoop(asking),
     volumeAdoptionLoop(orchestration),
     directoryRecorderLoop(orchestration),

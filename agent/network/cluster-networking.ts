@@ -6,10 +6,12 @@ import { TimeSlice } from '#base/time-slice.js'
 import type { PortHolders } from '#model/hosts/port-holder.js'
 import { isPluginDriver, type Network } from '#model/network.js'
 import type { NetworkEndpoint } from '#model/networks/network-table.js'
+import { deepEqual } from '#model/schema/equality.js'
 import type { NetworkController } from '#engine/network/controller.js'
-import { macOfIpv4 } from '#engine/network/endpoint.js'
-import { isEncrypted } from '#model/networks/encrypted-option.js'
+import { macOfIpv4, type StoredNetwork } from '#engine/network/endpoint.js'
+import { presentOptionsOf, sendsEncrypted, usesTunnels } from '#model/networks/encrypted-option.js'
 import { proxyUid } from '../http/proxy-user.js'
+import { Changeovers } from './changeovers.js'
 import { ClosedPorts } from './http/closed-ports.js'
 import { HttpDevice } from './http/http-device.js'
 import { linkLocalAddressOfNode } from './ingress/node-address.js'
@@ -50,6 +52,8 @@ const tableWaitMs = 10_000
 /** How long to wait for a removed network's tasks to end. Most tasks take less. */
 const nameWaitMs = 60_000
 const refusedPortsKey = 'refused ports'
+/** Needs the tunnels like a network, so that they work before a task comes. */
+const tablesUser = 'tables'
 
 /**
  * This node's part of the cluster's networks: applies the managers' tables to forwarding entries, virtual IPs,
@@ -62,6 +66,7 @@ export class ClusterNetworking implements Disposable {
   private readonly httpDevice: HttpDevice
   private readonly closedPorts: ClosedPorts
   private readonly holds: ClientHolds
+  private readonly changeovers: Changeovers
   private readonly awaited = new Map<string, Set<() => void>>()
   private readonly repairs: Repairs
   /** Runs updates and repairs one after another. */
@@ -102,11 +107,21 @@ export class ClusterNetworking implements Disposable {
     tables.troubles = () => this.listTroubles()
     tables.openPorts = () => this.ingress.openPorts
     tables.refusedPorts = () => this.ingress.refusedPorts
+    const announce = (): void => deps.announce?.()
+    this.changeovers = new Changeovers({
+      tables,
+      encryption: controller.encryption,
+      clock: deps.clock,
+      ownId: () => controller.dataPath?.nodeId,
+      exclusively: (act) => this.work.run(act),
+      announce,
+    })
+    tables.changeoverSteps = () => this.changeovers.steps
     controller.watch(this.balancer)
     controller.watch(new MainAddresses(log))
     controller.watch(this.ingress)
     controller.watch(this.staleConnections)
-    controller.encryption.listen({ announce: () => deps.announce?.(), moved: () => this.syncEncryptedRemotes() })
+    controller.encryption.listen({ announce, moved: () => this.syncEncryptedRemotes() })
   }
 
   /** Sets this node's addresses on the data path, as in `DataPath`. Called again when they change. */
@@ -139,7 +154,9 @@ export class ClusterNetworking implements Disposable {
     }
     for (const { id, scope } of controller.networks.all())
       if (scope === 'swarm') await controller.networks.forgetCluster(id)
+    controller.encryption.expectOthers(false)
     await controller.encryption.end()
+    await this.changeovers.update()
     await controller.vxlanFilter.setSenders(undefined)
     await controller.setDataPath(undefined)
   }
@@ -156,11 +173,11 @@ export class ClusterNetworking implements Disposable {
       const touched = tables.apply(kind, rows)
       this.holds.follow(touched)
       await slice.pause()
+      // Add routes first, so that flows go to a backend only when it can be reached.
+      if (touched.peers || touched.whole.size > 0) await this.attempt(this.encryptionPart)
       // Before the remote endpoints, which sweep away the entries that a restarted daemon has not confirmed.
       await this.attempt(this.httpPart, () => this.httpDevice.reconcile())
       if (touched.peers) await this.attempt(this.sendersPart)
-      // Add routes first, so that flows go to a backend only when it can be reached.
-      if (touched.peers) await this.attempt(this.encryptionPart, () => this.syncEncryptedNodes())
       for (const id of touched.networks) {
         const moves = touched.moves.filter(({ networkId }) => networkId === id)
         await this.attempt(this.remotesPartOf(id), () =>
@@ -173,6 +190,7 @@ export class ClusterNetworking implements Disposable {
       await this.updateBalancing(touched)
       await this.forgetNetworks(touched)
       for (const id of touched.networks) this.wakeTableWaiters(id)
+      if (touched.whole.size > 0) await this.changeovers.update()
     })
   }
 
@@ -221,7 +239,9 @@ export class ClusterNetworking implements Disposable {
       return network.spec.name
     }
     if (!tables.networks.has(network.id)) await this.waitForTable(network)
-    const stored = storedNetwork(network)
+    // The task's copy may be from before the network was encrypted.
+    const readNewest = (): StoredNetwork => storedNetwork(tables.networks.get(network.id)?.network ?? network)
+    const stored = readNewest()
     await this.waitUntilNameIsFree(stored)
     if (isPluginDriver(stored.driver)) {
       await controller.networks.ensureByPlugin(stored)
@@ -229,8 +249,8 @@ export class ClusterNetworking implements Disposable {
     }
     await controller.networks.overlayDriver.prepare(stored)
     // Other nodes accept packets from this node only after they know its key.
-    if (isEncrypted(stored.options)) await controller.encryption.untilAnnounced()
-    await controller.networks.ensureCluster(stored)
+    if (sendsEncrypted(stored.options)) await controller.encryption.untilAnnounced()
+    await controller.networks.ensureCluster(readNewest())
     return network.spec.name
   }
 
@@ -251,6 +271,7 @@ export class ClusterNetworking implements Disposable {
     this.repairs[Symbol.dispose]()
     this.closedPorts[Symbol.dispose]()
     this.holds[Symbol.dispose]()
+    this.changeovers[Symbol.dispose]()
     this.balancer[Symbol.dispose]()
     this.ingress[Symbol.dispose]()
   }
@@ -373,7 +394,7 @@ export class ClusterNetworking implements Disposable {
   private get encryptionPart(): Part {
     return {
       key: 'encryption',
-      trouble: 'cannot reconcile encrypted networks',
+      trouble: 'this host cannot encrypt its traffic with other hosts',
       applyAll: () => this.syncEncryptedNodes(),
     }
   }
@@ -404,6 +425,7 @@ export class ClusterNetworking implements Disposable {
     const table = tables.networks.get(networkId)
     // Plugins find the other nodes themselves.
     if (!table || isPluginDriver(table.network.spec.driver.name)) return
+    const { network } = table
     const own = controller.dataPath?.nodeId
     const slice = new TimeSlice()
     const remotes: Reachable[] = []
@@ -423,15 +445,28 @@ export class ClusterNetworking implements Disposable {
       }
     }
     await slice.pause()
-    await controller.networks.overlayDriver.setRemotes(networkId, remotes)
+    // A newer row has come meanwhile, and brings its own update.
+    if (table.network !== network) return
+    const stored = storedNetwork(network)
+    await controller.networks.overlayDriver.setRemotes(stored, remotes)
+    await this.storeEncryption(stored)
+  }
+
+  /** Stores a step of a changeover, and gives the network's devices the MTU for it. */
+  private async storeEncryption(network: StoredNetwork): Promise<void> {
+    const { controller } = this.deps
+    const present = controller.networks.getUnlessLeaving(network.id)
+    if (!present || deepEqual(present.options, network.options)) return
+    await Promise.all([controller.networks.ensureCluster(network), controller.reconcileDevices()])
   }
 
   /** Only a few endpoints changed: skip the others. */
   private async moveRemotes(networkId: string, moves: Touched['moves']): Promise<void> {
-    if (isPluginDriver(this.deps.tables.networks.get(networkId)?.network.spec.driver.name ?? '')) return
+    const network = this.deps.tables.networks.get(networkId)?.network
+    if (!network || isPluginDriver(network.spec.driver.name)) return
     const gone = moves.flatMap(({ before }) => (before ? this.remotesOf(before) : []))
     const come = moves.flatMap(({ after }) => (after ? this.remotesOf(after) : []))
-    await this.deps.controller.networks.overlayDriver.changeRemotes(networkId, gone, come)
+    await this.deps.controller.networks.overlayDriver.changeRemotes(storedNetwork(network), gone, come)
   }
 
   /** How to reach an endpoint on another node. */
@@ -451,8 +486,10 @@ export class ClusterNetworking implements Disposable {
   /**
    * Where to send a network's packets for a node. Empty if they cannot be encrypted: they are never sent in the clear.
    */
-  private tunnelEndpointOf({ spec }: Network, nodeId: string, address: string): string {
-    return isEncrypted(spec.driver.options) ? (this.deps.controller.encryption.addressOf(nodeId) ?? '') : address
+  private tunnelEndpointOf(network: Network, nodeId: string, address: string): string {
+    return sendsEncrypted(presentOptionsOf(network))
+      ? (this.deps.controller.encryption.addressOf(nodeId) ?? '')
+      : address
   }
 
   /** False if the ingress network is encrypted, has published ports, and this host cannot encrypt. */
@@ -460,7 +497,7 @@ export class ClusterNetworking implements Disposable {
     const { tables } = this.deps
     const { networks } = this.deps.controller
     const table = [...tables.networks.values()].find(
-      ({ network: { spec } }) => spec.ingress && isEncrypted(spec.driver.options),
+      ({ network }) => network.spec.ingress && sendsEncrypted(presentOptionsOf(network)),
     )
     if (
       !table ||
@@ -483,17 +520,22 @@ export class ClusterNetworking implements Disposable {
 
   private async syncEncryptedRemotes(): Promise<void> {
     for (const [id, { network }] of this.deps.tables.networks)
-      if (isEncrypted(network.spec.driver.options)) await this.attempt(this.remotesPartOf(id))
+      if (sendsEncrypted(presentOptionsOf(network))) await this.attempt(this.remotesPartOf(id))
   }
 
-  /** Passes the nodes that are on encrypted networks, with their keys, to the encryption. */
+  /** Passes the nodes that have tunnels to the encryption, and starts this node's if a network needs them. */
   private async syncEncryptedNodes(): Promise<void> {
     const { tables } = this.deps
-    const { encryption, dataPath } = this.deps.controller
+    const { encryption, dataPath, networks } = this.deps.controller
     const nodes = [...tables.peers.values()].flatMap(({ nodeId, address, encryption: offered }) =>
       offered ? [{ nodeId, address, keys: offered.keys }] : [],
     )
+    encryption.expectOthers([...tables.peers.keys()].some((nodeId) => nodeId !== dataPath?.nodeId))
     await encryption.setNodes(nodes, dataPath?.nodeId ?? '')
+    if (![...tables.networks.values()].some(({ network }) => usesTunnels(presentOptionsOf(network))))
+      return encryption.release(tablesUser)
+    encryption.hold(tablesUser)
+    await networks.overlayDriver.useTunnels()
   }
 
   private async forgetNetworks({ gone }: Touched): Promise<void> {

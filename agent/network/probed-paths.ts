@@ -7,7 +7,7 @@ import type { NetworkController } from '#engine/network/controller.js'
 import type { Encryption } from '#engine/network/drivers/wireguard/encryption.js'
 import { ingressDevice, ingressMark } from '#engine/network/firewall/ingress-marks.js'
 import type { HostKernel } from '#engine/network/host-kernel.js'
-import { isEncrypted } from '#model/networks/encrypted-option.js'
+import { presentOptionsOf, sendsEncrypted } from '#model/networks/encrypted-option.js'
 import { httpSettingsKey, type NetworkPeer } from '#model/networks/network-table.js'
 import type { ClusterTables, Path } from './tables/cluster-tables.js'
 
@@ -53,7 +53,7 @@ export function listProbedPeers(ownId: string, tables: ClusterTables): NetworkPe
 /** These lead to one task of each node, by the route that the clients of a published port take. */
 function vxlanPaths({ own, tables, kernel, clock }: PathsDeps, peers: readonly NetworkPeer[]): Path[] {
   const ingress = [...tables.networks.values()].find(({ network }) => network.spec.ingress)
-  if (!ingress || isEncrypted(ingress.network.spec.driver.options) || !kernel.links.find(ingressDevice)) return []
+  if (!ingress || sendsEncrypted(presentOptionsOf(ingress.network)) || !kernel.links.find(ingressDevice)) return []
   const targets = new Map<string, Target>()
   for (const {
     nodeId,

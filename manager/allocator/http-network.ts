@@ -3,6 +3,7 @@ import { httpNetworkName, internalLabel } from '#model/http/http-network.js'
 import { httpRoutesOf } from '#model/http/http-route.js'
 import type { NetworkId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
+import { isEncrypted, presentOptionsOf } from '#model/networks/encrypted-option.js'
 import { nodeName, NodeState, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { isWithdrawn } from '#model/task.js'
@@ -69,20 +70,17 @@ export class HttpNetworkKeeper {
     else if (isReady(network)) this.allocateNodes(tx, network, budget)
   }
 
-  /** Waits for the first node's description, which tells whether it can encrypt. */
+  /** It is encrypted unless the ingress network is plain and a node cannot encrypt, which its description tells. */
   private create(tx: WriteTx): void {
     const nodes = tx.list('node').filter(({ description }) => description !== undefined)
     if (nodes.length === 0) return
-    const unable = nodes.find(
-      ({ status, description }) => status.state !== NodeState.down && description?.encryptionProblem !== undefined,
-    )
-    if (unable)
-      this.deps.log.warn(`network ${httpNetworkName} is not encrypted, because a node cannot encrypt`, {
-        node: nodeName(unable),
-        reason: unable.description?.encryptionProblem,
-      })
+    const ingress = tx.ingressNetwork()
+    const isPlain =
+      ingress !== undefined &&
+      !isEncrypted(presentOptionsOf(ingress)) &&
+      nodes.some(({ status, description }) => status.state !== NodeState.down && description?.encryptionProblem)
     this.networkId = this.deps.ids.objectId()
-    tx.create('network', newHttpNetwork(this.networkId as NetworkId, !unable))
+    tx.create('network', newHttpNetwork(this.networkId as NetworkId, !isPlain))
     for (const { id } of nodes) this.waiting.add(id)
   }
 
@@ -161,13 +159,13 @@ function hasRoutes({ spec }: Service): boolean {
 }
 
 /** It is internal, so that it gives no task a default route. */
-function newHttpNetwork(id: NetworkId, isEncrypted: boolean): Omit<Network, 'meta'> {
+function newHttpNetwork(id: NetworkId, encrypts: boolean): Omit<Network, 'meta'> {
   return {
     id,
     spec: {
       name: httpNetworkName,
       labels: { [internalLabel]: 'true' },
-      driver: { name: 'overlay', options: { encrypted: String(isEncrypted) } },
+      driver: { name: 'overlay', options: { encrypted: String(encrypts) } },
       ipv6Enabled: false,
       internal: true,
       attachable: false,

@@ -1,6 +1,7 @@
 import type { IdSource } from '#base/id.js'
 import type { NetworkId } from '#model/ids.js'
 import { predefinedLabel, type Network } from '#model/network.js'
+import { byDefault, encryptedOption } from '#model/networks/encrypted-option.js'
 import type { WriteTx } from '../store/store.js'
 
 /** The networks that every node has by itself, by name, with their drivers. */
@@ -41,7 +42,7 @@ export function defaultIngressNetwork(ids: IdSource): Omit<Network, 'meta'> {
     spec: {
       name: 'ingress',
       labels: {},
-      driver: { name: 'overlay', options: {} },
+      driver: { name: 'overlay', options: { [encryptedOption]: byDefault } },
       ipv6Enabled: true,
       internal: false,
       attachable: false,

@@ -1,6 +1,6 @@
 /*
- * Gives a stack's networks the settings that a request has for them. Only `attachable` can change in place. For any other, the
- * network is replaced by one with the same name. A node has only one network of a name, and the two cannot reach each other,
+ * Gives a stack's networks the settings that a request has for them. A network gets `attachable` and encryption in place. For any
+ * other setting, it is replaced by one with the same name. A node has only one network of a name, and the two cannot reach each other,
  * so all tasks on the old one stop at once, as under Compose.
  */
 import { mention } from '#model/access/mention.js'
@@ -9,6 +9,13 @@ import type { IdSource } from '#base/id.js'
 import { listSome } from '#base/list-some.js'
 import type { Network, NetworkSpec } from '#model/network.js'
 import { attachabilityOf, opennessOf, withAttachability } from '#model/networks/attachable.js'
+import {
+  encryptedOption,
+  isEncrypted,
+  leavesEncryptionOpen,
+  withDefaultEncryption,
+  withEncryption,
+} from '#model/networks/encrypted-option.js'
 import { listNetworkDifferences } from '#model/networks/network-differences.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { isJobMode, type Service, type ServiceSpec, type TaskSpec } from '#model/service.js'
@@ -24,6 +31,7 @@ import { listGivenUp } from '../orchestrator/stopped.js'
 import { checkNetworkAccess } from '../specs/access/objects.js'
 import { shownServiceName } from '../specs/access/shown-names.js'
 import { networkChecks } from '../specs/networks.js'
+import { withChangeover } from '../specs/rules/changeover.js'
 import { replaceTaskSpecs } from '../specs/rules/replace-task-specs.js'
 import { withNetworkSeal } from '../specs/sealed.js'
 import { withWorked } from '../specs/worked.js'
@@ -75,10 +83,14 @@ export class NetworkChanges {
     const spec = this.goesBack ? narrowNetwork(asked, old.spec) : asked
     this.notes.push(...describeKeptSettings(spec, asked))
     const differences = this.listDifferences(old, spec)
-    if (differences.length === 0) return unchanged
-    const isInPlace = this.listDifferences(old, withAttachability(spec, attachabilityOf(old.spec))).length === 0
+    const next = withEncryptionOf(spec, old)
+    if (differences.length === 0) {
+      if (next !== old) tx.update('network', next)
+      return unchanged
+    }
+    const isInPlace = this.listDifferences(next, withAttachability(spec, attachabilityOf(old.spec))).length === 0
     const obstacle =
-      isInPlace && opennessOf(spec) > opennessOf(old.spec) ? undefined : this.findObstacle(old, isInPlace)
+      isInPlace && opennessOf(spec) >= opennessOf(old.spec) ? undefined : this.findObstacle(old, isInPlace)
     if (obstacle !== undefined) {
       const sentence = `cannot change (${differences.join(', ')}), because ${obstacle}`
       if (!this.goesBack) throw conflict(`its settings ${sentence}`)
@@ -87,7 +99,7 @@ export class NetworkChanges {
     }
     if (!isInPlace) return { ...unchanged, id: this.replace(old, spec), action: 'update' }
     checkNetworkAccess(tx, origin.actor, spec)
-    tx.update('network', { ...old, spec: withAttachability(old.spec, attachabilityOf(spec)) })
+    tx.update('network', { ...next, spec: withAttachability(next.spec, attachabilityOf(spec)) })
     return { ...unchanged, action: 'update' }
   }
 
@@ -200,6 +212,15 @@ function listToRestart(tx: ReadTx, service: Service): Task[] {
   const tasks = tx.tasksByService(service.id)
   const givenUp = isMigration(tx, service) ? [] : listGivenUp(service, tasks)
   return [...tasks.filter((task) => isWanted(task) && task.status.state !== TaskState.complete), ...givenUp]
+}
+
+/** A plain network begins to change over, or notes that it has opted out, so that no service makes it begin. */
+function withEncryptionOf(wanted: NetworkSpec, present: Network): Network {
+  const { options } = withDefaultEncryption(wanted).driver
+  const value = options[encryptedOption]
+  if (value === undefined || isEncrypted(present.spec.driver.options)) return present
+  if (isEncrypted(options)) return withChangeover(present, value)
+  return leavesEncryptionOpen(present.spec) ? { ...present, spec: withEncryption(present.spec, value) } : present
 }
 
 /** A takeover makes a project's network attachable for its other containers, without a word in the file. */

@@ -4,6 +4,7 @@ import { unknownActor, type Actor } from '#model/access/actor.js'
 import { isHttpNetwork } from '#model/http/http-network.js'
 import type { NetworkId } from '#model/ids.js'
 import { isPredefinedNetwork, nodeLocalDrivers, type Network, type NetworkSpec } from '#model/network.js'
+import { withDefaultEncryption } from '#model/networks/encrypted-option.js'
 import { PublishMode } from '#model/service.js'
 import { taskName, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
@@ -64,7 +65,7 @@ export function createNetwork(
   actor: Actor,
   isFromFile?: boolean,
 ): Network {
-  const spec = withNetworkSeal(tx, given, actor)
+  const spec = withDefaultEncryption(withNetworkSeal(tx, given, actor))
   checkNetworkAccess(tx, actor, spec)
   validateNetwork(spec)
   if (tx.byName('network', spec.name)) throw conflict(`network with name ${spec.name} already exists`)

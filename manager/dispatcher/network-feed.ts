@@ -1,5 +1,4 @@
 import { onAbort } from '#base/abort.js'
-import { isEncrypted } from '#model/networks/encrypted-option.js'
 import { isHttpNetwork } from '#model/http/http-network.js'
 import { isPlaced, type Task } from '#model/task.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
@@ -50,7 +49,7 @@ export class NetworkFollowers {
  * Acknowledgements tell which state the node's kernel has.
  *
  * To tell each of 5,000 nodes of all others would take 25 million rows. So in a large swarm a node gets only the nodes
- * that have endpoints in its tables. It needs all if it is on an encrypted network, or has a task behind a published port
+ * that have endpoints in its tables. It needs all if it has a task behind a published port
  * or a route, whose answers may have to go back through any node. Only then does it get the endpoints of other proxies.
  */
 export class NetworkFeed {
@@ -293,10 +292,8 @@ export class NetworkFeed {
   }
 
   private put(change: NetworkChange, isRequired = true): void {
-    const { action, endpoint, network } = change
+    const { endpoint } = change
     if (endpoint && isProxyEndpoint(endpoint) && endpoint.nodeId !== this.nodeId && !this.peers.has(everyPeer)) return
-    if (action === 'update' && network && isEncrypted(network.spec.driver.options) && !isHttpNetwork(network.spec))
-      this.showAllPeers()
     this.queued++
     if (isRequired) this.required = this.queued
     if (this.pending.push(change) < this.pendingMax) return

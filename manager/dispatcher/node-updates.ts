@@ -203,6 +203,7 @@ const proxyProblemLengthMax = 1000
 /** The longest spelling of an IPv6 address with a prefix is shorter. */
 const subnetLengthMax = 64
 const keyDigestLengthMax = 64
+const [stepLengthMax, stepsMax] = [64, 1000]
 
 /** A node's description of its host, without malformed or oversized parts. */
 function sanitizeDescription({
@@ -210,6 +211,7 @@ function sanitizeDescription({
   hostRoutes,
   hostAddresses,
   encryptionProblem,
+  changeovers,
   spaceProblem,
   diskProblem,
   diskFault,
@@ -247,6 +249,9 @@ function sanitizeDescription({
       hostAddresses: { addresses: hostAddresses.addresses.filter(isAddress).slice(0, hostAddressesMax) },
     }),
     ...(encryptionProblem !== undefined && { encryptionProblem: encryptionProblem.slice(0, problemLengthMax) }),
+    ...(changeovers && {
+      changeovers: { steps: changeovers.steps.filter((step) => step.length <= stepLengthMax).slice(0, stepsMax) },
+    }),
     ...(spaceProblem !== undefined && { spaceProblem: spaceProblem.slice(0, problemLengthMax) }),
     ...(diskProblem !== undefined && { diskProblem: diskProblem.slice(0, problemLengthMax) }),
     ...(diskFault && {

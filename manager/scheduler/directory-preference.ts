@@ -16,7 +16,7 @@ export function isWorthWaitingFor(task: Task, info: NodeInfo | undefined): boole
   if (isRebooting(info?.node)) return true
   if (!info || info.node.status.state === NodeState.down || info.node.spec.availability !== Availability.active)
     return false
-  const later = new NodeInfo(info.node)
+  const later = new NodeInfo(info.node, undefined, info.isAlone)
   for (const other of info.tasks.values())
     if (other.serviceId !== task.serviceId && other.desiredState <= TaskState.complete) later.add(other)
   return new Pipeline(task, lastingFilters).accepts(later)

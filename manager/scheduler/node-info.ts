@@ -40,6 +40,8 @@ export class NodeInfo {
   constructor(
     public node: Node,
     private readonly loads?: LoadIndex,
+    /** Whether the swarm has no other node. */
+    readonly isAlone: () => boolean = () => false,
   ) {
     this.refresh(node)
     this.countResources()

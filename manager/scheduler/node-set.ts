@@ -21,7 +21,7 @@ export class NodeSet {
   setNode(node: Node): void {
     const known = this.nodes.get(node.id)
     if (known) return known.refresh(node)
-    this.nodes.set(node.id, new NodeInfo(node, this.loads))
+    this.nodes.set(node.id, new NodeInfo(node, this.loads, () => this.nodes.size === 1))
     const waiting = this.tasksOfUnknownNodes.get(node.id)
     this.tasksOfUnknownNodes.delete(node.id)
     for (const task of waiting?.values() ?? []) this.setTask(task)

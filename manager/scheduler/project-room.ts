@@ -46,9 +46,14 @@ export function roomFor(
 }
 
 /** Whether the node, once it is ready, has room for the task after its predecessor and all stopping tasks have ended. */
-export function hasRoomSoon(tx: ReadTx, task: Task, { node, tasks }: NodeInfo, filters: readonly Filter[]): boolean {
+export function hasRoomSoon(
+  tx: ReadTx,
+  task: Task,
+  { node, tasks, isAlone }: NodeInfo,
+  filters: readonly Filter[],
+): boolean {
   const ownIds = new Set<string>(tx.tasksBySlot(task.serviceId, task.slot).map(({ id }) => id))
-  const later = new NodeInfo(node)
+  const later = new NodeInfo(node, undefined, isAlone)
   // While an update is placed, the node counts the predecessors of all its tasks as stopping.
   for (const other of tasks.values())
     if (!ownIds.has(other.id) && (tx.get('task', other.id) ?? other).desiredState <= TaskState.complete)

@@ -25,6 +25,7 @@ import { findReplacedServices, releaseSuccessors, type StackFile } from './repla
 import { holdForMigration, skipMigration, withRetry } from './migration-order.js'
 import { withProjectMounts } from './project-mounts.js'
 import { firstRollout, isWithoutRollout, nextRollout } from './rollouts.js'
+import { encryptNetworksOf } from './rules/changeover.js'
 import { withScheduleIfValid } from './schedule.js'
 import { changesOnlyLabels, changesOnlyPulledImages, withStart } from './stops.js'
 import { historyAfterUpdate, makesSameTasks, withWorked } from './worked.js'
@@ -192,6 +193,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
       change.cause === 'restore' ? readyToStart(tx, service) : holdForMigration(tx, undefined, service, alongside)
     tx.create('service', withScheduleIfValid(tx, next, undefined, nowMs))
   }
+  if (isNewSpec && !isRollback) encryptNetworksOf(tx, admitted.spec)
   tx.actor ??= actor
   // The answer reaches one client at most. Whoever else misses the route finds this in the events and in `inspect`.
   if (admitted.losses.length > 0) {

@@ -5,6 +5,7 @@ import { must } from '#base/assert.js'
 import { messageOf, StatusError } from '#base/errors.js'
 import { hostPrograms, installAdvice } from '#model/hosts/host-programs.js'
 import { describeOldVersion, findOldVersion, isUsableVersion, type OldVersion } from '#model/hosts/host-versions.js'
+import { cannotEncryptWarning } from '#model/networks/encrypted-option.js'
 import { exec } from '#sys/exec.js'
 import { isInChroot } from '#engine/kernel/chroot.js'
 import { isInUserNamespace } from '#engine/kernel/own-users.js'
@@ -134,7 +135,7 @@ export async function findTools(options: HostCheckOptions): Promise<{ missing: H
   const warnings = [
     ...absent,
     ...old,
-    ...(problem === undefined ? [] : [`Encrypted overlay networks cannot be used on this host: ${problem}`]),
+    ...(problem === undefined ? [] : [`${cannotEncryptWarning}: ${problem}`]),
     ...(appArmor.problem === undefined ? [] : [`AppArmor does not confine containers: ${appArmor.problem}`]),
     ...((await selinuxEnforces())
       ? ['SELinux does not confine containers: skep gives them no labels, so they run with the label of skepd']

@@ -89,8 +89,10 @@ export interface NodeDescription {
   hostAddresses?: { addresses: string[] }
   /** Why it cannot join encrypted networks. Absent if it can. */
   encryptionProblem?: string
-  /** Its keys for encrypted networks. Absent while it is on none. */
+  /** Its keys for encrypted networks. Absent while it has no tunnels. */
   encryption?: NodeEncryption
+  /** The steps that it has taken for networks that change over to encryption: see `describeChangeover`. */
+  changeovers?: { steps: string[] }
   /** The number of the newest field of containers that it knows. Only a leader of the previous release reads it. */
   containerFieldMax?: number
   /** Whether its snapshots and backups can have the writable layers of containers. */

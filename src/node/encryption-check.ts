@@ -1,10 +1,8 @@
 import { closeSync, existsSync, openSync, statSync } from 'node:fs'
 import { release } from 'node:os'
-import { dirname } from 'node:path'
 import { exec } from '#sys/exec.js'
 import { KernelWireguard } from '#engine/kernel/wireguard-netlink.js'
 import { findProgram, isExecutable } from '#engine/runtime/programs.js'
-import { isWritable } from '#sys/files.js'
 
 export interface EncryptionCheckOptions {
   /** `--wireguard-path`. Empty searches for wireguard-go. */
@@ -20,16 +18,11 @@ export interface EncryptionProbes {
   /** Whether wireguard-go is installed. */
   hasProgram(): Promise<boolean>
   hasTun(): boolean
-  /** Whether wireguard-go could create its control socket, which a daemon without root cannot. */
-  canCreateSocket(): boolean
   /** Whether the kernel would load its module for WireGuard. Starts a program. */
   canLoadModule(): Promise<boolean>
   /** Changes when the kernel's modules do. */
   modulesStamp(): string
 }
-
-/** wireguard-go has no setting for it. */
-const socketDirectory = '/var/run/wireguard'
 
 /** Checks whether this host can join encrypted networks. Can be called often. */
 export class EncryptionCheck {
@@ -44,11 +37,9 @@ export class EncryptionCheck {
       return 'this kernel runs without IPv6, which is needed inside of tunnels: start it without ipv6.disable=1'
     if (probes.kernelHasWireguard()) return undefined
     const program = await probes.hasProgram()
-    if (program && probes.hasTun() && probes.canCreateSocket()) return undefined
+    if (program && probes.hasTun()) return undefined
     // The kernel loads the module on first use.
     if (await this.canLoad()) return undefined
-    if (program && !probes.canCreateSocket())
-      return `wireguard-go cannot write to ${socketDirectory} without root: load the kernel module wireguard`
     if (program) return '/dev/net/tun cannot be opened: load the kernel module tun'
     return 'neither the kernel has WireGuard nor is the program wireguard-go installed: install the package wireguard-go, or load the kernel module wireguard'
   }
@@ -74,7 +65,6 @@ export function encryptionCheck({ wireguardPath, environment }: EncryptionCheckO
         ? isExecutable(wireguardPath)
         : (await findProgram('wireguard-go', environment)) !== undefined,
     hasTun: () => opens('/dev/net/tun'),
-    canCreateSocket: () => isWritable(existsSync(socketDirectory) ? socketDirectory : dirname(socketDirectory)),
     canLoadModule: () =>
       exec('modprobe', ['-n', '-q', 'wireguard']).then(
         ({ code }) => code === 0,

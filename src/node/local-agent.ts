@@ -227,10 +227,7 @@ export class LocalAgent implements AgentSide, Disposable {
       subnets: (max) => deps.parts.networks.networks.surroundings.listSubnets(max),
       routed: (max) => deps.parts.networks.networks.surroundings.listRouted(max),
       addresses: () => hostAddressesOf(deps.parts.networks.kernel),
-      encryptionProblem: async () =>
-        deps.parts.networks.kernel.isOutside(this.swarm?.dataPathAddress ?? '')
-          ? 'skepd runs without root, so other nodes do not reach its tunnels'
-          : encryption.problem(),
+      encryptionProblem: () => encryption.problem(),
       offers: () => offersOf(deps.parts, deps.config),
       clock: deps.clock,
       log: deps.log.child({ part: 'network' }),
@@ -418,6 +415,7 @@ export class LocalAgent implements AgentSide, Disposable {
     const { plugins, generic, ...facts } = await this.host.describe()
     const storage = await this.storage.describe()
     const encryption = this.deps.parts.networks.encryption.announcement
+    const steps = this.deps.parts.networkTables.changeoverSteps()
     return {
       platform: { architecture: machineName, os: 'linux' },
       resources: {
@@ -443,6 +441,7 @@ export class LocalAgent implements AgentSide, Disposable {
       ...(this.dataPath.port !== undefined && { dataPathProbePort: this.dataPath.port }),
       ...facts,
       ...(encryption && { encryption }),
+      ...(steps.length > 0 && { changeovers: { steps } }),
       bootId: readSysctl(bootId) ?? '',
       ...(shutDownBootId !== undefined && { shutDownBootId }),
       ...(this.handover.hostStop && { hostStop: this.handover.hostStop }),

@@ -135,7 +135,7 @@ class WireguardByHand {
       host.spawn('wireguard-go', ['-f', name], { stdio: 'ignore', env: { ...process.env, LOG_LEVEL: 'silent' } }),
     )
     const connection = await eventually(`wireguard-go answers at ${socketPathOf(name)}`, () =>
-      findUserspace(name, systemClock),
+      findUserspace(name, { clock: systemClock, folder: '' }),
     )
     await configure(connection, own, other, peer, `10.98.0.${3 - n}`)
     connection.close()

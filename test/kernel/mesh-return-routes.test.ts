@@ -1,3 +1,4 @@
+import { storedNetwork } from '#agent/network/tables/stored-network.js'
 import { strict as assert } from 'node:assert'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -128,7 +129,7 @@ describe('flows of the routing mesh by several nodes in the kernel', function ()
     assert.equal(await ask(mesh.outside, '10.77.0.2', 8080), 'other asked by 10.77.0.200')
     two.stop()
     await two.start(['web'])
-    await two.controller?.networks.overlayDriver.setRemotes(ingress.id, [
+    await two.controller?.networks.overlayDriver.setRemotes(storedNetwork(ingress), [
       { mac: macOfIpv4('10.0.0.12'), addresses: ['10.0.0.12', 'fd00:1::12'], via: { node: '10.77.0.1' } },
       {
         mac: macOfNode('10.77.0.1'),

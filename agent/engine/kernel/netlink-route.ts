@@ -116,6 +116,8 @@ export interface Link {
   kind: string
   /** The index of the peer (veth) or lower device, or 0. */
   peer: number
+  /** Set for a VXLAN device whose outer packets have a fixed source address. */
+  hasSource?: boolean
 }
 
 /** An address of an interface. */
@@ -297,6 +299,8 @@ export function decodeLink(message: NetlinkMessage): Link {
   const { payload } = message
   const attributes = decodeAttributes(payload, 16)
   const info = decodeAttributes(attributes.get(18) ?? new Uint8Array())
+  const kind = readString(info.get(1) ?? new Uint8Array())
+  const ofVxlan = kind === 'vxlan' ? decodeAttributes(info.get(2) ?? new Uint8Array()) : undefined
   return {
     index: readU32(payload, 4),
     name: readString(attributes.get(3) ?? new Uint8Array()),
@@ -304,8 +308,9 @@ export function decodeLink(message: NetlinkMessage): Link {
     mtu: readU32(attributes.get(4) ?? new Uint8Array()),
     up: (readU32(payload, 8) & interfaceUp) !== 0,
     master: readU32(attributes.get(10) ?? new Uint8Array()),
-    kind: readString(info.get(1) ?? new Uint8Array()),
+    kind,
     peer: readU32(attributes.get(5) ?? new Uint8Array()),
+    ...((ofVxlan?.has(4) || ofVxlan?.has(17)) && { hasSource: true }),
   }
 }
 

@@ -1,4 +1,3 @@
-import { isEncrypted } from '#model/networks/encrypted-option.js'
 import { httpDevice, isHttpNetwork } from '#model/http/http-network.js'
 import { parseHttpRoutes } from '#model/http/http-route.js'
 import { portOfTask } from '#model/http/task-routes.js'
@@ -91,7 +90,7 @@ export class HttpDevice {
     this.setRules(this.rulesFor(table, address))
     // Store it first, so that the next daemon keeps or removes the devices.
     await networks.ensureCluster(network)
-    if (isEncrypted(network.options)) await networks.overlayDriver.prepare(network)
+    await networks.overlayDriver.prepare(network)
     const mac = macOfNode(address)
     networks.overlayDriver.plugHost(network, { name: httpDevice, mac, addresses: [address] })
     const device = kernel.links.find(httpDevice)

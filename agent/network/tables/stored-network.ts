@@ -1,4 +1,5 @@
 import { askedIpam, isPluginDriver, type Network } from '#model/network.js'
+import { presentOptionsOf } from '#model/networks/encrypted-option.js'
 import type { StoredNetwork } from '#engine/network/endpoint.js'
 import type { NetworkSpec } from '#engine/network/types.js'
 
@@ -17,7 +18,7 @@ export function storedNetwork(network: Network): StoredNetwork {
     enableIpv6: spec.ipv6Enabled,
     attachable: spec.attachable,
     ingress: spec.ingress,
-    options: { ...spec.driver.options, ...driverState?.options },
+    options: presentOptionsOf(network),
     labels: spec.labels,
     ipam: {
       driver: ipam?.driver.name || 'default',

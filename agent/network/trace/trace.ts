@@ -1,6 +1,7 @@
 import type { Clock } from '#base/clock.js'
 import { conflict, notFound } from '#base/errors.js'
 import type { Rng } from '#base/rng.js'
+import { presentOptionsOf, sendsEncrypted } from '#model/networks/encrypted-option.js'
 import type { NetworkEndpoint, NetworkPeer, NetworkService } from '#model/networks/network-table.js'
 import type {
   ServiceTrace,
@@ -155,7 +156,7 @@ async function traceNetwork(
 ): Promise<TracedNetwork> {
   const { network } = table
   const on = `on network ${network.spec.name}`
-  const encrypted = isEncrypted(network.spec.driver.options)
+  const encrypted = sendsEncrypted(presentOptionsOf(network))
   const virtualIps = [service.virtualIp, service.virtualIpv6].filter((one) => one !== '')
   const backends = backendsOf(deps, table, service, encrypted)
   const asked = portsOf(service)
@@ -348,12 +349,6 @@ async function tracePorts(
       Check: check,
     }
   })
-}
-
-/** Whether the network has `--opt encrypted`, with or without a value. */
-function isEncrypted(options: Readonly<Record<string, string>>): boolean {
-  const asked = options['encrypted']
-  return asked !== undefined && !/^(0|f|false)$/i.test(asked)
 }
 
 /** Runs a few at a time and keeps the order. */

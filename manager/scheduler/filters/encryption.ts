@@ -2,8 +2,8 @@ import { isEncrypted } from '#model/networks/encrypted-option.js'
 import { nodeCount, type Filter, type Refusal } from './filter.js'
 
 /**
- * Tasks on an encrypted network need nodes that can encrypt. Other nodes have reported why they cannot. An attachment
- * follows its container: its node refuses it.
+ * Tasks on an encrypted network need nodes that can encrypt, unless the swarm has only one. Other nodes have reported why
+ * they cannot. An attachment follows its container: its node refuses it.
  */
 export const encryptionFilter: Filter = {
   prepare(task) {
@@ -14,9 +14,9 @@ export const encryptionFilter: Filter = {
     if (!secret) return undefined
     // One object per reason, because reasons are counted by identity.
     const refusals = new Map<string, Refusal>()
-    return ({ node }) => {
+    return ({ node, isAlone }) => {
       const problem = node.description?.encryptionProblem
-      if (problem === undefined) return undefined
+      if (problem === undefined || isAlone()) return undefined
       const known = refusals.get(problem)
       if (known) return known
       const refusal: Refusal = (nodes) =>

@@ -16,6 +16,7 @@ import type {
   NodeCertificateStatusResponse,
 } from '#wire/services/ca-service.js'
 import { trustedRoots } from './trust.js'
+import { checkMayGrow } from './second-node.js'
 import { checkMayManage, checkMayRun } from '../../store/releases.js'
 import type { Store } from '../../store/store.js'
 
@@ -102,6 +103,7 @@ export class Authority {
       if (release === undefined) throw conflict(`this node's skep is too old for this swarm: ${outdatedRemedy}`)
       if (role === NodeRole.manager) checkMayManage(tx, release, 'this node')
       else checkMayRun(release, 'this node')
+      checkMayGrow(tx)
       tx.create('node', {
         id,
         spec: { name: '', labels: {}, role, availability: availability || Availability.active },

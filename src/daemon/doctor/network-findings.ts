@@ -3,7 +3,7 @@ import { asSentence } from '#base/sentence.js'
 import type { ClusterTables, Path } from '#agent/network/tables/cluster-tables.js'
 import { describeHolding, describeRelease, type PortHolder } from '#model/hosts/port-holder.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
-import { isEncrypted } from '#model/networks/encrypted-option.js'
+import { presentOptionsOf, sendsEncrypted } from '#model/networks/encrypted-option.js'
 import { encryptionAdvice } from '#model/networks/inbound-advice.js'
 import { httpNetworkName } from '#model/http/http-network.js'
 import { problemCodes, type ProblemCode } from '#model/monitoring/problem-codes.js'
@@ -105,18 +105,22 @@ function pathFindings(tables: ClusterTables, { kind, nodeId, port }: Path): Find
   return [{ ...findingWithCode('port-blocked', message), Remedy, Key: `${kind}/${nodeId}` }]
 }
 
-/** A node that does not answer at all has a finding of its own. */
-function tunnelFindings({ peers, lost }: ClusterTables, nodeIds: readonly string[]): Finding[] {
-  const names = nodeIds.filter((id) => !lost.has(id)).map((id) => peers.get(id)?.hostname ?? id)
+/** A node that does not answer at all has a finding of its own. In a large swarm, only one that shares a network knows this one. */
+function tunnelFindings({ peers, lost, nodeCount, networks }: ClusterTables, nodeIds: readonly string[]): Finding[] {
+  const sharesNetwork = (id: string): boolean =>
+    [...networks.values()].some(({ endpoints }) => [...endpoints.values()].some(({ nodeId }) => nodeId === id))
+  const names = nodeIds
+    .filter((id) => !lost.has(id) && (peers.size >= nodeCount || sharesNetwork(id)))
+    .map((id) => peers.get(id)?.hostname ?? id)
   if (names.length === 0) return []
-  const message = `There is no WireGuard handshake with ${listSome(names, namedMax)}. Encrypted networks and HTTP routes cannot reach tasks there.`
+  const message = `There is no WireGuard handshake with ${listSome(names, namedMax)}. Encrypted networks cannot reach tasks there.`
   return [findingWithCode('tunnel-down', message)]
 }
 
 function httpNetworkFindings(tables: ClusterTables): Finding[] {
   const network = tables.http?.network
   if (!network || tables.troublesOf(network.id).length > 0) return []
-  if (isEncrypted(network.spec.driver.options))
+  if (sendsEncrypted(presentOptionsOf(network)))
     return [ok('routes', 'requests travel to tasks on other hosts encrypted')]
   if (tables.peers.size < 2) return []
   const message = `HTTP requests travel to tasks on other hosts unencrypted. A node could not encrypt when network ${httpNetworkName} was created.`

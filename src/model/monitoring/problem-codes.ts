@@ -603,7 +603,7 @@ export const problemCodes = {
     section: 'host',
     check: 'routes',
     meaning: 'HTTP requests travel between hosts unencrypted.',
-    remedy: 'Enable WireGuard on all nodes, then recreate the network. See docs/reference/https.md.',
+    remedy: 'Enable WireGuard on all nodes, then deploy a service with a route. See docs/reference/https.md.',
   },
   'start-failing': {
     section: 'host',

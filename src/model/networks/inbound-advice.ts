@@ -4,6 +4,6 @@
  */
 export function encryptionAdvice(hostname: string, doesTunnelWork: boolean): string {
   const advice =
-    'For a host that can accept no inbound connections, create networks with "--opt encrypted", and use routes instead of published ports.'
-  return doesTunnelWork ? `Encrypted networks and routes do reach ${hostname}. ${advice}` : advice
+    'A host that can accept no inbound connections needs networks that are encrypted, as they are by default.'
+  return doesTunnelWork ? `Encrypted networks do reach ${hostname}. ${advice}` : advice
 }

@@ -1,6 +1,6 @@
 import { builtInIpam, vniOption, type IpamConfig, type Network, type NetworkSpec } from '../network.js'
 import { attachabilityOf } from './attachable.js'
-import { encryptedOption, isEncrypted } from './encrypted-option.js'
+import { encryptedOption, isEncrypted, withDefaultEncryption } from './encrypted-option.js'
 import { isSizeRequest } from './subnet.js'
 
 /**
@@ -12,7 +12,7 @@ export function listNetworkDifferences(
   wanted: NetworkSpec,
   fixedAddresses: readonly string[] = [],
 ): string[] {
-  const [before, after] = [settingsOf(present.spec), settingsOf(wanted)]
+  const [before, after] = [settingsOf(present.spec), settingsOf(withDefaultEncryption(wanted))]
   // Each network gets an identifier, so only a spec that names one can differ.
   if (!after.has(vniOption)) before.delete(vniOption)
   const settings = [...new Set([...after.keys(), ...before.keys()])]

@@ -141,7 +141,7 @@ export interface NetworkPeer {
   address: string
   /** The UDP port for health checks of the address. Absent for nodes that do not answer them. */
   probePort?: number
-  /** Its keys for encrypted networks. Absent while it is on none. */
+  /** Its keys for encrypted networks. Absent while it has no tunnels. */
   encryption?: NodeEncryption
   /** Further addresses that its packets may come from. Absent unless a router translates its address. */
   otherSources?: { addresses: string[] }

@@ -4,7 +4,7 @@ import { httpLabel, httpRoutesOf } from '../http/http-route.js'
 import { narrowRoutes } from '../http/narrower-routes.js'
 import type { NetworkSpec } from '../network.js'
 import { attachabilityOf, opennessOf, withAttachability } from '../networks/attachable.js'
-import { encryptedOption, isEncrypted } from '../networks/encrypted-option.js'
+import { encryptedOption, isEncrypted, withDefaultEncryption, withEncryption } from '../networks/encrypted-option.js'
 import { narrowPorts } from '../networks/narrower-ports.js'
 import { listNetworkDifferences } from '../networks/network-differences.js'
 import { proxyProtocolLabelPrefix } from '../networks/network-table.js'
@@ -58,18 +58,18 @@ export function describeKeptAccess({ spec, kept }: Narrowed): string[] {
 }
 
 export function narrowNetwork(earlier: NetworkSpec, present: NetworkSpec): NetworkSpec {
-  const { driver } = earlier
-  const isDecrypted = isEncrypted(present.driver.options) && !isEncrypted(driver.options)
+  const isDecrypted = isEncrypted(present.driver.options) && !isEncrypted(earlier.driver.options)
+  const { driver } = isDecrypted ? withEncryption(earlier, present.driver.options[encryptedOption] ?? '') : earlier
   return {
     ...withAttachability(earlier, attachabilityOf(opennessOf(earlier) > opennessOf(present) ? present : earlier)),
     internal: earlier.internal || present.internal,
-    driver: isDecrypted ? { ...driver, options: { ...driver.options, [encryptedOption]: '' } } : driver,
+    driver,
   }
 }
 
 /** A sentence for each setting of `earlier` that `narrowNetwork` has not taken. */
 export function describeKeptSettings(spec: NetworkSpec, earlier: NetworkSpec): string[] {
-  return listNetworkDifferences({ spec }, earlier).map(
+  return listNetworkDifferences({ spec: withDefaultEncryption(spec) }, earlier).map(
     (setting) => `network ${spec.name} does not go back to "${setting}", which would open it. For that, deploy a file`,
   )
 }

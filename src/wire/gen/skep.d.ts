@@ -20550,6 +20550,9 @@ export namespace skep {
             /** NodeDescription encryption. */
             encryption?: (skep.v1.NodeEncryption.$Properties|null);
 
+            /** NodeDescription changeovers. */
+            changeovers?: (skep.v1.Changeovers.$Properties|null);
+
             /** NodeDescription containerFieldMax. */
             containerFieldMax?: (number|null);
 
@@ -20671,6 +20674,9 @@ export namespace skep {
 
                 /** NodeDescription encryption */
                 encryption?: (skep.v1.NodeEncryption.$Properties|null);
+
+                /** NodeDescription changeovers */
+                changeovers?: (skep.v1.Changeovers.$Properties|null);
 
                 /** NodeDescription containerFieldMax */
                 containerFieldMax?: (number|null);
@@ -21708,6 +21714,71 @@ export namespace skep {
 
             /** Shape of a NodeEncryption. */
             type $Shape = skep.v1.NodeEncryption.$Properties;
+        }
+
+        /**
+         * Properties of a Changeovers.
+         * @deprecated Use skep.v1.Changeovers.$Properties instead.
+         */
+        interface IChangeovers extends skep.v1.Changeovers.$Properties {
+        }
+
+        /** Represents a Changeovers. */
+        class Changeovers {
+
+            /**
+             * Constructs a new Changeovers.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Changeovers.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Changeovers steps. */
+            steps: string[];
+
+            /**
+             * Creates a new Changeovers instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Changeovers instance
+             */
+            static create(properties: skep.v1.Changeovers.$Shape): skep.v1.Changeovers & skep.v1.Changeovers.$Shape;
+            static create(properties?: skep.v1.Changeovers.$Properties): skep.v1.Changeovers;
+
+            /**
+             * Encodes the specified Changeovers message. Does not implicitly {@link skep.v1.Changeovers.verify|verify} messages.
+             * @param message Changeovers message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Changeovers.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Changeovers message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Changeovers & skep.v1.Changeovers.$Shape} Changeovers
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Changeovers & skep.v1.Changeovers.$Shape;
+        }
+
+        namespace Changeovers {
+
+            /** Properties of a Changeovers. */
+            interface $Properties {
+
+                /** Changeovers steps */
+                steps?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Changeovers. */
+            type $Shape = skep.v1.Changeovers.$Properties;
         }
 
         /**

@@ -31736,6 +31736,7 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.hostAddresses = null;
             NodeDescription.prototype.encryptionProblem = null;
             NodeDescription.prototype.encryption = null;
+            NodeDescription.prototype.changeovers = null;
             NodeDescription.prototype.containerFieldMax = null;
             NodeDescription.prototype.copiesLayers = null;
             NodeDescription.prototype.csi = null;
@@ -31900,6 +31901,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(1040).bool(message.copiesLayers);
                 if (message.hostStop != null)
                     $root.skep.v1.HostStop.encode(message.hostStop, writer.uint32(1138).fork(), _depth + 1).ldelim();
+                if (message.changeovers != null)
+                    $root.skep.v1.Changeovers.encode(message.changeovers, writer.uint32(1202).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -32056,6 +32059,12 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.encryption = $root.skep.v1.NodeEncryption.decode(reader, reader.size(), $undefined, _depth + 1, message.encryption);
+                            continue;
+                        }
+                    case 150: {
+                            if (wireType !== 2)
+                                break;
+                            message.changeovers = $root.skep.v1.Changeovers.decode(reader, reader.size(), $undefined, _depth + 1, message.changeovers);
                             continue;
                         }
                     case 31: {
@@ -33600,6 +33609,93 @@ export const skep = $root.skep = (() => {
             };
 
             return NodeEncryption;
+        })();
+
+        v1.Changeovers = (function() {
+
+            const Changeovers = function (properties) {
+                this.steps = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Changeovers.prototype.steps = $util.emptyArray;
+
+            Changeovers.create = function(properties) {
+                return new Changeovers(properties);
+            };
+
+            Changeovers.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.steps != null && message.steps.length)
+                    for (let i = 0; i < message.steps.length; ++i)
+                        writer.uint32(10).string(message.steps[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Changeovers.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Changeovers();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.steps && message.steps.length))
+                                message.steps = [];
+                            message.steps.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Changeovers;
         })();
 
         v1.EncryptionKey = (function() {

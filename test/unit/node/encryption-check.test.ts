@@ -16,7 +16,6 @@ function checked() {
     kernelHasWireguard: () => host.kernel,
     hasProgram: async () => host.program,
     hasTun: () => host.tun,
-    canCreateSocket: () => true,
     canLoadModule: async () => {
       host.programsStarted++
       return host.loadable

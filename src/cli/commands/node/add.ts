@@ -23,7 +23,7 @@ import { nameOf, reachNodes } from '../../hosts/node-hosts.js'
 import { report } from '../../hosts/one-at-a-time.js'
 import { packageFlags } from '../../hosts/packages.js'
 import { checkPorts, listTakenPorts, predictPorts, readPorts, type Peer } from '../../hosts/ports.js'
-import { portsNotice } from '../swarm/ports.js'
+import { encryptionWarning, portsNotice } from '../swarm/ports.js'
 
 /** The swarm that the hosts join, and how. */
 interface Destination {
@@ -85,7 +85,9 @@ export const add = verb({
         })
       }
       await finishNode(context, context.api, target)
-      notices.add(portsNotice(await host.api.system.info()))
+      const info = await host.api.system.info()
+      notices.add(portsNotice(info))
+      context.stderr.write(encryptionWarning(info).replace(/^WARNING: /, `WARNING: ${target.name}: `))
     }
     await Promise.all(hosts.map((target) => faults.attempt(target.name, () => addHost(target))))
     context.stdout.write([...notices].join(''))

@@ -7,7 +7,7 @@ import { packageFlags } from '../../hosts/packages.js'
 import { backup, passphraseFlags, restoreSwarm } from './backup.js'
 import { ca } from './ca.js'
 import { confirmDroppedManagers } from './force-new-cluster.js'
-import { portsNotice, portsWarning } from './ports.js'
+import { encryptionWarning, portsNotice, portsWarning } from './ports.js'
 import { rebalance } from './rebalance.js'
 import { planRecovery, recoverSwarm } from './recover.js'
 import { openRestoreSource } from './restore-source.js'
@@ -191,7 +191,7 @@ const join = verb({
     const info = await api.system.info()
     stdout.write(`This node joined a swarm as a ${info.Swarm?.ControlAvailable ? 'manager' : 'worker'}.\n`)
     stdout.write(portsNotice(info))
-    stderr.write(portsWarning(info))
+    stderr.write(portsWarning(info) + encryptionWarning(info))
   },
 })
 

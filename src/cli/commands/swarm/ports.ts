@@ -2,6 +2,7 @@ import { defaults } from '#model/defaults.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
+import { cannotEncryptWarning } from '#model/networks/encrypted-option.js'
 
 /** The ports of a node that keeps off Docker's, such as `2378/tcp, 4790/udp, 7947/udp`. Empty for other nodes. */
 export function listPorts(swarm: SwarmInfo | undefined): string {
@@ -29,4 +30,12 @@ export function portsWarning(info: SystemInfo): string {
   if (DataPath === defaults.dataPathPort || DataPath === defaults.probePort)
     text += describe(`${DataPath}/udp`, 'overlay networks of either may fail', problemCodes['port-of-docker'].remedy)
   return text
+}
+
+/** The daemon's own line if its host lacks what tunnels need. */
+export function encryptionWarning({ Warnings: warnings }: SystemInfo): string {
+  const line = warnings?.find((one) => one.includes(cannotEncryptWarning))
+  return line === undefined
+    ? ''
+    : `${line}. Until then, this node runs no task of such a network, which is the default.\n`
 }

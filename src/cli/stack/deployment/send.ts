@@ -10,6 +10,7 @@ import { findStack } from '../defaults.js'
 import { ofStack } from '../names.js'
 import type { PreparedStack } from '../prepare.js'
 import { findSettled } from '../settled-services.js'
+import { waitForChangeovers } from './changeover.js'
 import type { Deployment } from './deployment.js'
 import { review } from './plan.js'
 
@@ -62,6 +63,8 @@ async function reportApplied(
   // The plan has shown the rest already.
   if (options.brief) for (const warning of [...unpinned.values()].flat()) context.stderr.write(`${warning}\n`)
   else printChanges(context, applied, unpinned)
+  if (applied.Changes.some(({ Kind, Action }) => Kind === 'network' && Action === 'update'))
+    await waitForChangeovers(context)
   const before = prepared.targets.flatMap(({ present }) => present ?? [])
   const listServices = () => context.api.services.list({ filters: ofStack(stack) })
   const settled = await findSettled(before, applied, listServices)

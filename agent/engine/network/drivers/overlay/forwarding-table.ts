@@ -45,6 +45,11 @@ export class ForwardingTable {
     return this.locals.size
   }
 
+  /** Takes over this host's endpoints from the table of another VXLAN device. Throws the kernel's error. */
+  copyLocals(other: ForwardingTable): void {
+    for (const [key, endpoint] of other.locals) this.setLocal(key, endpoint)
+  }
+
   /** Adds an endpoint on this host, which works when this returns. Throws the kernel's error. */
   setLocal(key: string, endpoint: Reachable): void {
     if (this.locals.get(key)?.mac !== endpoint.mac) this.deleteLocal(key)

@@ -32,8 +32,9 @@ export function wantedEntries(
   for (const { mac, addresses, via } of endpoints) {
     if ('node' in via && via.node === '') continue
     for (const address of addresses) if (ipv6 || !address.includes(':')) add({ index: vxlan, address, mac })
-    add({ index: 'port' in via ? via.port : vxlan, mac, bridge: 'master' })
+    // The device knows the way before the bridge gives it a frame.
     if ('node' in via) add({ index: vxlan, address: via.node, mac, bridge: 'self' })
+    add({ index: 'port' in via ? via.port : vxlan, mac, bridge: 'master' })
   }
   return entries
 }

@@ -1,6 +1,6 @@
 import { isHttpNetwork } from '#model/http/http-network.js'
 import { mtuMin, mtuOption } from '#model/network.js'
-import { isEncrypted } from '#model/networks/encrypted-option.js'
+import { sendsEncrypted } from '#model/networks/encrypted-option.js'
 import { effectiveMtu } from '#model/networks/path-mtu.js'
 import { hasIpv6 } from '../../../kernel/link.js'
 import type { StoredNetwork } from '../../endpoint.js'
@@ -42,10 +42,10 @@ export function networkMtuOf(
   interfaceMtu = defaultMtu,
 ): NetworkMtu {
   const pathMtu = effectiveMtu(interfaceMtu, setting)
-  const isTunnelled = isEncrypted(network.options)
+  const isTunnelled = sendsEncrypted(network.options)
   const largest = isTunnelled ? encryptedOverlayMtu(tunnelMtu(pathMtu, address)) : overlayMtu(pathMtu, address)
   const asked = Number(network.options[mtuOption] || 0)
-  const fitting = asked === 0 ? largest : effectiveMtu(asked, setting && largest)
+  const fitting = asked === 0 ? largest : effectiveMtu(asked, setting || isTunnelled ? largest : undefined)
   const device = Math.max(fitting, mtuMinOf(network))
   if (setting || pathMtu <= defaultMtu || !isHttpNetwork(network)) return { device, tcp: fitting }
   // Jumbo frames seldom leave a cloud's region, so routes use them only if the swarm's setting says that they pass. The

@@ -2,7 +2,7 @@ import { mtuMax, mtuMin, mtuOption, vniOption } from '#model/network.js'
 import { join } from 'node:path'
 import { internal, invalid, kindOf, messageOf, StatusError, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import { familyOf } from '#base/ip-family.js'
+import { anyAddress, familyOf } from '#base/ip-family.js'
 import { hasIpv6, LinkBatch } from '../../../kernel/link.js'
 import { listNetns, Netns } from '../../../kernel/netns.js'
 import { hostLinkPrefix } from '../bridge/bridge-driver.js'
@@ -13,7 +13,7 @@ import { ingressDevice } from '../../firewall/ingress-marks.js'
 import type { HostKernel } from '../../host-kernel.js'
 import { switchIpv6 } from '../../interface-ipv6.js'
 import type { NetworkSpec } from '../../types.js'
-import { isEncrypted } from '#model/networks/encrypted-option.js'
+import { changeoverOf, sendsEncrypted, usesTunnels } from '#model/networks/encrypted-option.js'
 import { effectiveMtu } from '#model/networks/path-mtu.js'
 import { httpDevice, isHttpNetwork } from '#model/http/http-network.js'
 import type { Encryption } from '../wireguard/encryption.js'
@@ -23,7 +23,8 @@ import type { DataPath } from './data-path.js'
 import type { Reachable } from './forwarding.js'
 import type { ForwardingTable } from './forwarding-table.js'
 import { InterfaceMtu, mtuMinOf, networkMtuOf, type NetworkMtu } from './network-mtu.js'
-import { removeSegment, Segment, type SegmentSettings } from './segment.js'
+import { removeSegment, Segment } from './segment.js'
+import type { SegmentSettings, Way } from './segment-devices.js'
 import { limitSegmentSize, removeSegmentLimit } from './segment-size.js'
 import type { TaskIsolation } from './task-isolation.js'
 
@@ -48,8 +49,8 @@ export class OverlayDriver implements NetworkDriver {
   readonly name = 'overlay'
   readonly hasAddresses = true
   private readonly active = new Map<string, Active>()
-  /** The managers' data about networks, including those without devices here. */
-  private readonly remotes = new Map<string, Map<string, Reachable>>()
+  /** The managers' data about networks, including those without devices here. Their options say which way `remotes` lead. */
+  private readonly known = new Map<string, { network: StoredNetwork; remotes: Map<string, Reachable> }>()
   private dataPath: DataPath | undefined
   private readonly interfaceMtu: InterfaceMtu
 
@@ -96,18 +97,23 @@ export class OverlayDriver implements NetworkDriver {
 
   /** Rejects with `unsupported` and the reason if the network is encrypted and this host cannot encrypt. */
   async prepare(network: StoredNetwork): Promise<void> {
-    if (!isEncrypted(network.options)) return
-    // Tunnels need no certain address, and must be adopted also by a daemon that has yet to learn of a new one.
-    const { address } = this.dataPath ?? this.ownDataPath(network)
+    if (!usesTunnels(network.options)) return
+    if (!this.dataPath) this.ownDataPath(network)
     try {
-      await this.encryption.use(this.tunnelMtu ?? tunnelMtu(defaultMtu, address))
+      await this.useTunnels()
     } catch (thrown) {
+      if (!sendsEncrypted(network.options)) return
       throw new StatusError(
         kindOf(thrown),
         `network ${network.name} is encrypted, which this node cannot do: ${messageOf(thrown)}`,
         { cause: thrown },
       )
     }
+  }
+
+  /** Tunnels need no certain address, and must be adopted also by a daemon that has yet to learn of a new one. */
+  async useTunnels(): Promise<void> {
+    if (this.dataPath) await this.encryption.use(this.tunnelMtu ?? tunnelMtu(defaultMtu, this.dataPath.address))
   }
 
   async removeNetwork(network: StoredNetwork): Promise<void> {
@@ -164,6 +170,7 @@ export class OverlayDriver implements NetworkDriver {
   findDrift(network: StoredNetwork, endpoints: readonly Endpoint[]): string | undefined {
     const active = this.active.get(network.id)
     if (!active) return endpoints.length > 0 ? 'its devices are missing' : undefined
+    if (!hasWays(active)) return 'its encryption has to change'
     const changed = this.changedMtu(active)
     if (changed) return `its MTU has to change to ${changed.tcp}`
     if (endpoints.some(({ endpointId }) => active.unresized.has(endpointId))) return 'a container has its former MTU'
@@ -171,12 +178,12 @@ export class OverlayDriver implements NetworkDriver {
     return active.segment.findDrift(ports, active.table)
   }
 
-  repair(network: StoredNetwork, endpoints: readonly Endpoint[]): readonly Endpoint[] {
-    const active = this.active.get(network.id)
+  repair({ id }: StoredNetwork, endpoints: readonly Endpoint[]): readonly Endpoint[] {
+    const active = this.active.get(id)
     if (!active) return endpoints
     const ports = endpoints.map(({ hostLink }) => hostLink)
-    const deleted = active.segment.repair(ports, active.table, this.settingsOf(network))
-    if (isEncrypted(network.options)) this.enableGro(active.segment, network)
+    this.updateWays(active)
+    const deleted = active.segment.repair(ports, active.table)
     const changed = this.changedMtu(active)
     if (changed) this.resize(active, changed, endpoints)
     return endpoints.filter(({ hostLink, endpointId }) => deleted.has(hostLink) || active.unresized.has(endpointId))
@@ -219,28 +226,34 @@ export class OverlayDriver implements NetworkDriver {
     this.deleteLocalEntry(networkId, hostBridgeEnd)
   }
 
-  /** Sets the remote endpoints. Resolves when they can be reached. Rejects with the kernel's error. */
-  async setRemotes(networkId: string, endpoints: readonly Reachable[]): Promise<void> {
+  /**
+   * Sets the remote endpoints, and the way to them that the network's options name. Resolves when they can be reached.
+   * Rejects with the kernel's error.
+   */
+  async setRemotes(network: StoredNetwork, endpoints: readonly Reachable[]): Promise<void> {
     const remotes = new Map(endpoints.map((reachable) => [reachable.mac, reachable]))
-    this.remotes.set(networkId, remotes)
-    const active = this.active.get(networkId)
-    active?.table.setRemotes(remotes)
-    await active?.table.settle()
+    this.known.set(network.id, { network, remotes })
+    const active = this.active.get(network.id)
+    if (!active) return
+    active.network = network
+    if (!hasWays(active)) this.updateWays(active)
+    active.table.setRemotes(remotes)
+    await active.table.settle()
   }
 
   /** Some remote endpoints changed. */
-  async changeRemotes(networkId: string, gone: readonly Reachable[], come: readonly Reachable[]): Promise<void> {
-    const remotes = this.remotes.get(networkId)
-    if (!remotes) return this.setRemotes(networkId, come)
+  async changeRemotes(network: StoredNetwork, gone: readonly Reachable[], come: readonly Reachable[]): Promise<void> {
+    const remotes = this.known.get(network.id)?.remotes
+    if (!remotes) return this.setRemotes(network, come)
     for (const { mac } of gone) remotes.delete(mac)
     for (const reachable of come) remotes.set(reachable.mac, reachable)
-    const active = this.active.get(networkId)
+    const active = this.active.get(network.id)
     active?.table.touch([...gone, ...come].map(({ mac }) => mac))
     await active?.table.settle()
   }
 
   forgetRemotes(networkId: string): void {
-    this.remotes.delete(networkId)
+    this.known.delete(networkId)
   }
 
   /** Removes networks of an earlier daemon without users. The host itself may use the networks in `keep`. */
@@ -251,7 +264,7 @@ export class OverlayDriver implements NetworkDriver {
 
   /** Ends encryption, unless a network here, or one that the host itself may use, needs it. */
   async removeEncryptionLeftovers(kept: readonly StoredNetwork[]): Promise<void> {
-    if (!kept.some(({ id, options }) => isEncrypted(options) && listNetns(this.folder).includes(id)))
+    if (!kept.some(({ id, options }) => usesTunnels(options) && listNetns(this.folder).includes(id)))
       await this.encryption.removeLeftovers()
   }
 
@@ -274,26 +287,45 @@ export class OverlayDriver implements NetworkDriver {
     this.encryption.release(networkId)
   }
 
-  private activate(network: StoredNetwork): Active {
-    const present = this.active.get(network.id)
+  private activate(given: StoredNetwork): Active {
+    const present = this.active.get(given.id)
     if (present) return present
+    const { network = given, remotes } = this.known.get(given.id) ?? {}
     const path = join(this.folder, network.id)
-    const known = this.remotes.get(network.id)
     const segment = this.adoptSegment(path, network) ?? this.createSegment(path, network)
     const active: Active = {
       segment,
       network,
       isolation: network.ingress || isHttpNetwork(network) ? isolateTasks(segment, network, this.log) : undefined,
-      table: segment.forwarding(known ?? new Map<string, Reachable>(), known !== undefined),
+      table: segment.forwarding(remotes ?? new Map<string, Reachable>(), remotes !== undefined),
       tcpMtu: Math.min(segment.mtu, this.wantedMtu(network)?.tcp ?? Infinity),
       unresized: new Set(),
     }
     this.active.set(network.id, active)
-    if (isEncrypted(network.options)) {
-      this.encryption.hold(network.id)
-      this.enableGro(segment, network)
-    }
+    if (remotes && !hasWays(active)) this.updateWays(active)
+    else this.holdEncryption(active)
     return active
+  }
+
+  /** Makes the VXLAN devices that the network's options ask for, and moves its traffic to the one that has to send. */
+  private updateWays(active: Active): void {
+    const { segment, network, table } = active
+    const wasTunnelled = segment.isTunnelled
+    segment.addWays(this.settingsOf(network))
+    this.holdEncryption(active)
+    if (segment.isTunnelled !== wasTunnelled) {
+      const remotes = this.known.get(network.id)?.remotes
+      table.close()
+      active.table = segment.forwarding(remotes ?? new Map<string, Reachable>(), remotes !== undefined)
+      active.table.copyLocals(table)
+      this.settle(network.id, active)
+    }
+    if (changeoverOf(network.options) === undefined) segment.removeOtherWays()
+  }
+
+  private holdEncryption({ segment, network }: Active): void {
+    if (usesTunnels(network.options)) this.encryption.hold(network.id)
+    if (segment.isTunnelled) this.enableGro(segment, network)
   }
 
   /** Decrypted packets arrive one by one, which is slower without GRO. */
@@ -319,7 +351,7 @@ export class OverlayDriver implements NetworkDriver {
   }
 
   private adoptSegment(path: string, network: StoredNetwork): Segment | undefined {
-    const segment = Segment.adopt(path, network.id)
+    const segment = Segment.adopt(path, network.id, sendsEncrypted(network.options))
     if (!segment) return undefined
     // No container can have joined devices that are too small for the network's IPv6, so they are made anew.
     if (segment.mtu < mtuMinOf(network)) {
@@ -330,9 +362,9 @@ export class OverlayDriver implements NetworkDriver {
     return segment
   }
 
-  /** Devices outlast the address that the host had when they were made. Inside of tunnels, the route decides. */
+  /** Devices outlast the address that the host had when they were made. */
   private updateSource(segment: Segment, network: StoredNetwork): void {
-    if (!this.dataPath || isEncrypted(network.options)) return
+    if (!this.dataPath) return
     try {
       segment.sendFrom(this.kernel.localAddress(this.dataPath.address))
     } catch (err) {
@@ -374,15 +406,18 @@ export class OverlayDriver implements NetworkDriver {
 
   private settingsOf(network: StoredNetwork): SegmentSettings {
     const { address, port } = this.ownDataPath(network)
-    const inside = isEncrypted(network.options) ? this.encryption.inside() : undefined
     const vni = Number(network.options[vniOption])
     if (!Number.isInteger(vni) || vni < 1) throw invalid(`network ${network.name} has no VXLAN network identifier`)
     const { device: mtu, tcp } = this.wantedMtu(network) ?? networkMtuOf(network, { ...this.dataPath, address })
     if (!Number.isInteger(tcp) || tcp < mtuMin || tcp > mtuMax)
       throw invalid(`invalid ${mtuOption}: "${String(network.options[mtuOption])}"`)
-    const outer = inside?.space.links ?? this.kernel.links
-    const local = inside ? '::' : this.kernel.localAddress(address)
-    return { vni, port, local, mtu, outer }
+    const wayOf = (isTunnelled: boolean): Way =>
+      isTunnelled
+        ? { isTunnelled, outer: this.encryption.inside().space.links, local: anyAddress[hasIpv6() ? 6 : 4] }
+        : { isTunnelled, outer: this.kernel.links, local: this.kernel.localAddress(address) }
+    const isTunnelled = sendsEncrypted(network.options)
+    const others = changeoverOf(network.options) === undefined ? [] : [wayOf(!isTunnelled)]
+    return { vni, port, mtu, ways: [wayOf(isTunnelled), ...others] }
   }
 
   /**
@@ -414,6 +449,11 @@ function isolateTasks(segment: Segment, { name, ingress }: StoredNetwork, log: L
     segment.close()
     throw internal(`${message}: ${messageOf(err)}`, err)
   }
+}
+
+/** Whether its VXLAN devices are those that its options ask for. */
+function hasWays({ segment, network: { options } }: Active): boolean {
+  return segment.isTunnelled === sendsEncrypted(options) && segment.wayCount === (changeoverOf(options) ? 2 : 1)
 }
 
 function closeActive({ segment, table, isolation }: Active): void {

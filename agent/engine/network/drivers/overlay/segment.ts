@@ -1,31 +1,17 @@
 import { internal } from '#base/errors.js'
 import { DeviceAttributes } from '../../../kernel/device-attribute.js'
 import { LinkBatch, Links } from '../../../kernel/link.js'
+import type { Link } from '../../../kernel/netlink-route.js'
 import { createNetns, deleteNetns, isNetns, Netns } from '../../../kernel/netns.js'
 import { Nft } from '../../../kernel/nft.js'
-import { writeSysctlIfPresent } from '../../../kernel/sysctl.js'
-import { macOfHex } from '../../endpoint.js'
 import { NamespaceState, type NamespaceSnapshot } from '../../namespace-state.js'
 import { hostBridgeEnd, ipv6MtuMin } from './data-path.js'
 import { presentEntries } from './forwarding.js'
 import type { Reachable } from './forwarding.js'
 import { ForwardingTable } from './forwarding-table.js'
+import { bridgeName, ensureDevices, findVxlan, vxlanNames, type SegmentSettings } from './segment-devices.js'
 import { TaskIsolation } from './task-isolation.js'
 
-/** The settings of a network's devices. */
-export interface SegmentSettings {
-  vni: number
-  /** UDP port of the data path. */
-  port: number
-  /** This node's source address for outer packets. With `::`, the route decides. */
-  local: string
-  mtu: number
-  /** The namespace of the outer packets: the host's own, or the namespace of the encrypted tunnels. */
-  outer: Links
-}
-
-const bridgeName = 'br0'
-const vxlanName = 'vxlan0'
 /** About the time of some packets in a fast stream, and too short to matter elsewhere. */
 const gatherNs = 50_000
 
@@ -39,7 +25,10 @@ export class Segment implements Disposable {
   private readonly links: Links
   private readonly state: NamespaceState
   private bridge: number
-  private vxlan: number
+  /** The device that sends. */
+  private vxlan: Link
+  /** The names of those that receive. */
+  private receivers: string[]
   /** The last snapshot in which all entries were there. */
   private verified: NamespaceSnapshot | undefined
 
@@ -47,28 +36,30 @@ export class Segment implements Disposable {
     readonly path: string,
     public mtu: number,
     private readonly id: string,
+    isTunnelled: boolean,
   ) {
     this.netns = Netns.open(path)
     this.links = this.netns.run(() => Links.open())
     const bridge = this.links.find(bridgeName)
-    const vxlan = this.links.find(vxlanName)
+    const vxlan = findVxlan(this.links, isTunnelled) ?? findVxlan(this.links, !isTunnelled)
     if (!bridge || !vxlan)
       throw internal(
         `the devices of network ${id} are not complete: stop its containers on this node to have them made again`,
       )
     this.bridge = bridge.index
-    this.vxlan = vxlan.index
+    this.vxlan = vxlan
+    this.receivers = this.listVxlans().map(({ name }) => name)
     this.state = this.netns.run(() => new NamespaceState(this.links, ['links', 'neighbours']))
   }
 
-  /** Adopts the devices of an earlier daemon unchanged. Undefined if they are incomplete. */
-  static adopt(path: string, id: string): Segment | undefined {
+  /** Adopts the devices of an earlier daemon unchanged, and sends the wanted way if they have it. Undefined if they are incomplete. */
+  static adopt(path: string, id: string, isTunnelled: boolean): Segment | undefined {
     if (!isNetns(path)) return undefined
     using netns = Netns.open(path)
     using links = netns.run(() => Links.open())
-    const vxlan = links.find(vxlanName)
+    const vxlan = findVxlan(links, isTunnelled) ?? findVxlan(links, !isTunnelled)
     if (!vxlan?.up || !links.find(bridgeName)?.up) return undefined
-    return new Segment(path, vxlan.mtu, id)
+    return new Segment(path, vxlan.mtu, id, isTunnelled)
   }
 
   /**
@@ -80,11 +71,36 @@ export class Segment implements Disposable {
     try {
       using netns = Netns.open(path)
       ensureDevices(netns, id, settings)
-      return new Segment(path, settings.mtu, id)
+      return new Segment(path, settings.mtu, id, settings.ways[0].isTunnelled)
     } catch (thrown) {
       removeSegment(path)
       throw thrown
     }
+  }
+
+  /** Whether it sends into the tunnels. */
+  get isTunnelled(): boolean {
+    return !this.vxlan.hasSource
+  }
+
+  /** The number of ways by which it receives. */
+  get wayCount(): number {
+    return this.receivers.length
+  }
+
+  /** Adds the devices that are missing, and sends by the first way. If that changes, it needs a new `forwarding`. */
+  addWays(settings: SegmentSettings): void {
+    ensureDevices(this.netns, this.id, { ...settings, mtu: this.mtu })
+    this.bridge = this.links.find(bridgeName)?.index ?? 0
+    this.vxlan = findVxlan(this.links, settings.ways[0].isTunnelled) ?? this.vxlan
+    this.receivers = this.listVxlans().map(({ name }) => name)
+  }
+
+  /** Receives only by the device that sends. */
+  removeOtherWays(): void {
+    for (const { index } of this.listVxlans())
+      if (index !== this.vxlan.index) this.links.apply(new LinkBatch().deleteLink(index))
+    this.receivers = [this.vxlan.name]
   }
 
   /** Adds a veth pair from the bridge into another namespace, or gives it the MTU. Returns the index of the bridge end. */
@@ -106,7 +122,9 @@ export class Segment implements Disposable {
 
   /** Sets the MTU of the bridge and the VXLAN device. Each pair follows with `resizePair`. Throws the kernel's error. */
   resize(mtu: number, table: ForwardingTable): void {
-    this.links.apply(new LinkBatch().setLink(this.bridge, { mtu }).setLink(this.vxlan, { mtu }))
+    const batch = new LinkBatch().setLink(this.bridge, { mtu })
+    for (const { index } of this.listVxlans()) batch.setLink(index, { mtu })
+    this.links.apply(batch)
     this.mtu = mtu
     if (mtu < ipv6MtuMin) table.dropIpv6()
   }
@@ -129,7 +147,7 @@ export class Segment implements Disposable {
   enableGro(): void {
     this.netns.run(() => {
       using attributes = DeviceAttributes.open()
-      attributes.write(vxlanName, 'gro_flush_timeout', String(gatherNs))
+      attributes.write(this.vxlan.name, 'gro_flush_timeout', String(gatherNs))
     })
   }
 
@@ -137,13 +155,14 @@ export class Segment implements Disposable {
   isolateTasks(): TaskIsolation {
     return new TaskIsolation(
       this.netns.run(() => Nft.open()),
-      [vxlanName, hostBridgeEnd],
+      [...vxlanNames, hostBridgeEnd],
     )
   }
 
-  /** Sets this node's source address for outer packets. Throws the kernel's error. */
+  /** Sets this node's source address for outer packets. Inside of tunnels, the route decides. Throws the kernel's error. */
   sendFrom(address: string): void {
-    this.links.apply(new LinkBatch().setVxlanSource(this.vxlan, address))
+    const plain = findVxlan(this.links, false)
+    if (plain) this.links.apply(new LinkBatch().setVxlanSource(plain.index, address))
   }
 
   /** Removes the pair, and waits until the kernel has. */
@@ -157,7 +176,7 @@ export class Segment implements Disposable {
    * complete.
    */
   forwarding(remotes: Map<string, Reachable>, informed: boolean): ForwardingTable {
-    const devices = { vxlan: this.vxlan, ipv6: this.mtu >= ipv6MtuMin }
+    const devices = { vxlan: this.vxlan.index, ipv6: this.mtu >= ipv6MtuMin }
     const ports = new Set(
       this.links
         .list()
@@ -171,7 +190,7 @@ export class Segment implements Disposable {
   findDrift(ports: readonly string[], table: ForwardingTable): string | undefined {
     const present = this.state.read()
     let drift = present.findDeviceDrift({ name: bridgeName })
-    for (const name of [vxlanName, ...withHostPort(ports, present)])
+    for (const name of [...this.receivers, ...withHostPort(ports, present)])
       drift ??= present.findDeviceDrift({ name, bridge: bridgeName })
     if (drift !== undefined || present === this.verified) return drift
     const [entry] = table.findMissing(indexesOf(present))
@@ -180,12 +199,10 @@ export class Segment implements Disposable {
     return undefined
   }
 
-  /** Restores all that `findDrift` compares, except deleted ports, whose names it returns. Throws the kernel's error. */
-  repair(ports: readonly string[], table: ForwardingTable, settings: SegmentSettings): Set<string> {
-    const { bridge, vxlan } = ensureDevices(this.netns, this.id, { ...settings, mtu: this.mtu })
-    this.bridge = bridge
-    this.vxlan = vxlan
-    table.replaceVxlan(vxlan)
+  /** After `addWays`, restores all that `findDrift` compares, except deleted ports, whose names it returns. Throws the kernel's error. */
+  repair(ports: readonly string[], table: ForwardingTable): Set<string> {
+    const { bridge } = this
+    table.replaceVxlan(this.vxlan.index)
     const present = this.state.read()
     for (const name of withHostPort(ports, present)) {
       const link = present.devices.get(name)
@@ -209,6 +226,10 @@ export class Segment implements Disposable {
   }
   [Symbol.dispose](): void {
     this.close()
+  }
+
+  private listVxlans(): Link[] {
+    return vxlanNames.flatMap((name) => this.links.find(name) ?? [])
   }
 }
 
@@ -237,68 +258,8 @@ export function removeSegment(path: string): void {
     using netns = Netns.open(path)
     using links = netns.run(() => Links.open())
     // The kernel removes the namespace later. Until then, its VXLAN identifier would be taken.
-    const vxlan = links.find(vxlanName)
-    if (vxlan) links.apply(new LinkBatch().deleteLink(vxlan.index))
+    for (const { index } of vxlanNames.flatMap((name) => links.find(name) ?? []))
+      links.apply(new LinkBatch().deleteLink(index))
   }
   deleteNetns(path)
-}
-
-/** Creates the devices that are missing, brings both up, and returns their indexes. */
-function ensureDevices(
-  netns: Netns,
-  id: string,
-  { vni, port, local, mtu, outer }: SegmentSettings,
-): { bridge: number; vxlan: number } {
-  using links = netns.run(() => Links.open())
-  netns.run(() => {
-    // This namespace only bridges: no IP stack takes part.
-    writeSysctlIfPresent('net/ipv6/conf/default/accept_ra', '0')
-    // A device whose MTU grows to IPv6's minimum starts over with these defaults. 1 makes no link-local address.
-    writeSysctlIfPresent('net/ipv6/conf/default/addr_gen_mode', '1')
-    for (const family of ['ip', 'ip6', 'arp']) writeSysctlIfPresent(`net/bridge/bridge-nf-call-${family}tables`, '0')
-  })
-  if (!links.find(bridgeName))
-    links.apply(
-      new LinkBatch().addLink(
-        { name: bridgeName, mtu, mac: macOfHex(hexOf(id)) },
-        { kind: 'bridge', multicastSnooping: false },
-      ),
-    )
-  const bridge = links.find(bridgeName)?.index ?? 0
-  // Created in the namespace of the outer packets, then moved into the network's.
-  const settings = { name: vxlanName, mtu, mac: macOfHex(hexOf(id), '06:42'), netnsFd: netns.fd }
-  if (!links.find(vxlanName))
-    outer.apply(
-      new LinkBatch().addLink(settings, {
-        kind: 'vxlan',
-        vni,
-        port,
-        local,
-        learning: false,
-        proxy: true,
-        ...(local === '::' && { ipv6WithoutChecksum: true }),
-      }),
-    )
-  const vxlan = links.find(vxlanName)?.index ?? 0
-  links.apply(
-    new LinkBatch()
-      .setLink(vxlan, { master: bridge })
-      .setBridgePort(vxlan, {
-        learning: false,
-        flood: false,
-        multicastFlood: true,
-        broadcastFlood: true,
-        isolated: false,
-      })
-      .setLink(bridge, { linkLocalIpv6: false, up: true })
-      .setLink(vxlan, { linkLocalIpv6: false, up: true }),
-  )
-  return { bridge, vxlan }
-}
-
-/** 8 hexadecimal digits of an id that is written in base 36. */
-function hexOf(id: string): string {
-  let hash = 0x811c9dc5
-  for (const character of id) hash = Math.imul(hash ^ character.charCodeAt(0), 0x01000193) >>> 0
-  return hash.toString(16).padStart(8, '0')
 }

@@ -60,7 +60,8 @@ const timerMaxMs = 2 ** 31 - 1
 
 /**
  * This node's encryption of overlay networks: WireGuard interfaces to all other nodes with encrypted networks. They
- * exist from the first encrypted network here until after the last. Changes run one after another.
+ * exist from the first encrypted network here until after the last, but not before the swarm has another node. Changes run
+ * one after another.
  */
 export class Encryption implements Disposable {
   private readonly store: KeyStore
@@ -84,6 +85,7 @@ export class Encryption implements Disposable {
   private listener: EncryptionListener | undefined
   private mtu = 0
   private wanted = false
+  private hasCompany = false
   private closed = false
   private withdrawn = false
   private settledAtMs: number | undefined
@@ -108,18 +110,16 @@ export class Encryption implements Disposable {
     this.listener = listener
   }
 
-  /** This node's data for the others. Undefined while it is on no encrypted network. */
+  /** This node's data for the others. Undefined while it has no tunnels. */
   get announcement(): NodeEncryption | undefined {
     const keys = this.tunnels.map(({ key: { publicKey, port } }) => ({ publicKey, port }))
     if (keys.length === 0) return undefined
     return { keys: this.withdrawn ? keys.slice(-1) : keys }
   }
 
-  /** The namespace for VXLAN sockets of encrypted networks. Throws `unavailable` before `use`. */
+  /** The namespace for VXLAN sockets of encrypted networks. Without tunnels, nothing leaves it. */
   inside(): { space: TunnelSpace } {
-    const { space } = this.deps.tunnels
-    if (!space || this.tunnels.length === 0) throw unavailable('encryption has not begun on this node yet')
-    return { space }
+    return { space: this.deps.tunnels.openSpace() }
   }
 
   /** The address of a node in the tunnels. Undefined for nodes without an encrypted network. */
@@ -129,7 +129,7 @@ export class Encryption implements Disposable {
   }
 
   /**
-   * Makes sure that this node can encrypt. `mtu` is the MTU inside the tunnels. Rejects with `unsupported` and the
+   * Makes sure that this node can encrypt, unless it is alone. `mtu` is the MTU inside the tunnels. Rejects with `unsupported` and the
    * reason if it cannot.
    */
   async use(mtu: number): Promise<void> {
@@ -148,17 +148,22 @@ export class Encryption implements Disposable {
     this.awaitingAnnouncement.delete(resolve)
   }
 
-  /** The ids of the nodes with which no tunnel has a handshake that is still good, as behind a firewall. */
-  listNodesWithoutHandshake(): Promise<string[]> {
+  /** The ids of the nodes with which a tunnel has a handshake that is still good. */
+  listNodesWithHandshake(): Promise<string[]> {
     return this.exclusively(async () => {
-      if (this.tunnels.length === 0) return []
       await this.readHandshakes()
       const hasHandshake = (peerKey: string): boolean =>
         this.tunnels.some(({ key }) => this.ages.ageMs(`${key.publicKey} ${peerKey}`) < handshakeGoodForSeconds * 1_000)
       return this.nodes
-        .filter(({ keys }) => !keys.some(({ publicKey }) => hasHandshake(publicKey)))
+        .filter(({ keys }) => keys.some(({ publicKey }) => hasHandshake(publicKey)))
         .map(({ nodeId }) => nodeId)
     })
+  }
+
+  /** The ids of the other nodes with tunnels that have none, as behind a firewall. */
+  async listNodesWithoutHandshake(): Promise<string[]> {
+    const reached = new Set(await this.listNodesWithHandshake())
+    return this.tunnels.length === 0 ? [] : this.nodes.map(({ nodeId }) => nodeId).filter((id) => !reached.has(id))
   }
 
   /** Describes the first difference between the tunnels and the kernel. `mtu` is as for `use`. */
@@ -190,6 +195,11 @@ export class Encryption implements Disposable {
     })
   }
 
+  /** Sets whether the swarm has another node. Call it before `use`. */
+  expectOthers(hasCompany: boolean): void {
+    this.hasCompany = hasCompany
+  }
+
   /** A network with devices here needs encryption. */
   hold(networkId: string): void {
     this.users.add(networkId)
@@ -209,6 +219,7 @@ export class Encryption implements Disposable {
   /** Removes everything, including the keys. */
   async end(): Promise<void> {
     this.wanted = false
+    this.users.clear()
     this.idleTimer?.cancel()
     await this.exclusively(() => this.tearDown())
   }
@@ -256,6 +267,7 @@ export class Encryption implements Disposable {
   /** Creates missing interfaces for the stored keys, or for a first key. */
   private async begin(): Promise<void> {
     if (this.tunnels.length > 0 && this.tunnels.length === this.store.keys.length) return
+    if (this.store.keys.length === 0 && !this.hasCompany) return
     if (this.store.keys.length === 0) await this.store.save([this.newKey([])])
     try {
       for (const key of this.store.keys) {
@@ -314,7 +326,9 @@ export class Encryption implements Disposable {
     this.ticker?.cancel()
     this.handshakeTimer?.cancel()
     for (const tunnel of tunnels) tunnel.close()
-    await this.deps.tunnels.end()
+    // The namespace has the sockets of the networks that still run.
+    if (this.users.size === 0) await this.deps.tunnels.end()
+    else for (const slot of ['a', 'b'] as const) await this.deps.tunnels.remove(slot)
     this.routed.clear()
     this.leaving.clear()
     await this.store.clear()

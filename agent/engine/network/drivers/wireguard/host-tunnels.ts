@@ -2,14 +2,16 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '#base/clock.js'
 import type { HostKernel } from '../../host-kernel.js'
+import type { HeldPort } from '../../ports/port-allocator.js'
 import type { Slot, StoredKey } from './key-store.js'
 import { choosePort, interfaceName, isFree, removeInterface, Tunnel, type OpenTunnel } from './tunnel.js'
 import { removeTunnelSpace, TunnelSpace } from './tunnel-space.js'
 
 /** Creates tunnels. */
 export interface Tunnels {
-  /** The namespace inside the tunnels, from the first `open` to `end`. */
+  /** The namespace inside the tunnels, from the first `open` or `openSpace` to `end`. */
   readonly space: TunnelSpace | undefined
+  openSpace(): TunnelSpace
   /** A free UDP port that is not in this list. Throws `unsupported` if there is none. */
   choosePort(taken: readonly number[]): number
   /** Whether a key's interface exists, or its port is free for it. */
@@ -40,6 +42,7 @@ export interface HostTunnelsDeps {
 /** The tunnels of this host. */
 export class HostTunnels implements Tunnels {
   private opened: TunnelSpace | undefined
+  private readonly exposed = new Map<Slot, HeldPort | undefined>()
 
   constructor(private readonly deps: HostTunnelsDeps) {}
 
@@ -47,16 +50,30 @@ export class HostTunnels implements Tunnels {
     return this.opened
   }
 
+  openSpace(): TunnelSpace {
+    mkdirSync(this.deps.folder, { recursive: true, mode: 0o700 })
+    return (this.opened ??= TunnelSpace.open(this.path))
+  }
+
   choosePort(taken: readonly number[]): number {
     return choosePort(this.deps.kernel, taken)
   }
 
   hasRoomFor({ slot, port }: StoredKey): boolean {
-    return this.need().links.find(interfaceName(this.deps.folder, slot)) !== undefined || isFree(this.deps.kernel, port)
+    return (
+      this.openSpace().links.find(interfaceName(this.deps.folder, slot)) !== undefined || isFree(this.deps.kernel, port)
+    )
   }
 
-  open(key: StoredKey, mtu: number): Promise<OpenTunnel> {
-    return Tunnel.open(key, mtu, { ...this.deps, space: this.need() })
+  async open(key: StoredKey, mtu: number): Promise<OpenTunnel> {
+    const tunnel = await Tunnel.open(key, mtu, { ...this.deps, space: this.openSpace() })
+    try {
+      this.expose(key)
+    } catch (thrown) {
+      tunnel.close()
+      throw thrown
+    }
+    return tunnel
   }
 
   route(destination: string, { name, address }: OpenTunnel): void {
@@ -72,6 +89,8 @@ export class HostTunnels implements Tunnels {
   }
 
   remove(slot: Slot): Promise<void> {
+    this.exposed.get(slot)?.close()
+    this.exposed.delete(slot)
     return removeInterface(interfaceName(this.deps.folder, slot), {
       ...this.deps,
       ...(this.opened && { space: this.opened }),
@@ -93,8 +112,9 @@ export class HostTunnels implements Tunnels {
     return join(this.deps.folder, 'netns')
   }
 
-  private need(): TunnelSpace {
-    mkdirSync(this.deps.folder, { recursive: true, mode: 0o700 })
-    return (this.opened ??= TunnelSpace.open(this.path))
+  /** Without root, the packets of other nodes have to be passed in. */
+  private expose({ slot, port }: StoredKey): void {
+    if (this.exposed.has(slot)) return
+    this.exposed.set(slot, this.deps.kernel.expose('udp', '0.0.0.0', port))
   }
 }

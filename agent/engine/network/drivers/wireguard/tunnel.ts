@@ -201,7 +201,7 @@ export class Tunnel implements OpenTunnel {
     const link = deps.space.links.find(name)
     if (!link?.up) return undefined
     const kernel = link.kind === 'wireguard' ? deps.space.netns.run(() => KernelWireguard.open()) : undefined
-    const userspace = kernel ? undefined : await findUserspace(name, deps.clock)
+    const userspace = kernel ? undefined : await findUserspace(name, deps)
     const device = kernel ? new KernelDevice(kernel, deps.space.links, name) : userspace
     if (!device) return undefined
     const state = await device.read().catch(() => undefined)
@@ -272,6 +272,7 @@ export function isFree(kernel: HostKernel, port: number): boolean {
       const family = address === '::' ? 6 : 4
       closeSync(kernel.run(() => openSocket({ protocol: 'udp', family, bind: { address, port } })))
     }
+    kernel.expose('udp', '0.0.0.0', port)?.close()
     return true
   } catch (thrown) {
     // Without IPv6 there can be no conflict.

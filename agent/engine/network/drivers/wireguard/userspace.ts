@@ -1,7 +1,8 @@
 import { closeSync, existsSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { delay, withTimeout, type Clock } from '#base/clock.js'
 import { messageOf, StatusError } from '#base/errors.js'
+import { isWritable } from '#sys/files.js'
 import { identify, isAlive, isIdle, sendSignal, type ProcessIdentity } from '../../../kernel/process.js'
 import { SystemCallError } from '../../../kernel/ffi.js'
 import { widenUdpBuffers } from '../../../kernel/process-sockets.js'
@@ -23,7 +24,14 @@ const socketsTimeoutMs = 1_000
 const socketBufferBytes = 4 * 1024 * 1024
 const killSignal = 9
 
-export const socketPathOf = (name: string): string => join(socketFolder, `${name}.sock`)
+/** The program has no setting for that directory. So without root, it gets `folder` in place of the one above it. */
+function needsOwnMount(): boolean {
+  return !isWritable(existsSync(socketFolder) ? socketFolder : dirname(socketFolder))
+}
+
+export function socketPathOf(name: string, folder = ''): string {
+  return join(needsOwnMount() ? join(folder, basename(socketFolder)) : socketFolder, `${name}.sock`)
+}
 
 export interface UserspaceDeps {
   kernel: HostKernel
@@ -35,9 +43,12 @@ export interface UserspaceDeps {
 }
 
 /** The connection to an earlier daemon's process for this interface. Undefined if none answers. */
-export async function findUserspace(name: string, clock: Clock): Promise<UapiConnection | undefined> {
-  if (!existsSync(socketPathOf(name))) return undefined
-  return UapiConnection.open(socketPathOf(name), clock).catch(() => undefined)
+export async function findUserspace(
+  name: string,
+  { clock, folder }: Pick<UserspaceDeps, 'clock' | 'folder'>,
+): Promise<UapiConnection | undefined> {
+  if (!existsSync(socketPathOf(name, folder))) return undefined
+  return UapiConnection.open(socketPathOf(name, folder), clock).catch(() => undefined)
 }
 
 /**
@@ -61,7 +72,7 @@ export async function startUserspace(name: string, deps: UserspaceDeps): Promise
   void child.ended.then(() => (ended = true))
   const deadline = deps.clock.monotonicMs() + startTimeoutMs
   while (!ended && deps.clock.monotonicMs() < deadline) {
-    const connection = await findUserspace(name, deps.clock)
+    const connection = await findUserspace(name, deps)
     if (connection) return connection
     await delay(deps.clock, pollMs)
   }
@@ -117,8 +128,8 @@ export async function widenSockets(
 
 /** Ends the process of an interface, if there is one. The interface goes with it. */
 export async function endUserspace(name: string, deps: Pick<UserspaceDeps, 'clock' | 'folder'>): Promise<void> {
-  const connection = await findUserspace(name, deps.clock)
-  rmSync(socketPathOf(name), { force: true })
+  const connection = await findUserspace(name, deps)
+  rmSync(socketPathOf(name, deps.folder), { force: true })
   if (connection)
     await withTimeout(deps.clock, stopTimeoutMs, connection.closed, () => new Error('late')).catch(() => undefined)
   connection?.close()
@@ -127,12 +138,19 @@ export async function endUserspace(name: string, deps: Pick<UserspaceDeps, 'cloc
   rmSync(processFile(deps.folder, name), { force: true })
 }
 
-function spawn(program: string, name: string, { kernel }: UserspaceDeps, level: 'silent' | 'error'): SpawnedProcess {
+function spawn(
+  program: string,
+  name: string,
+  { kernel, folder }: UserspaceDeps,
+  level: 'silent' | 'error',
+): SpawnedProcess {
   // A new process is in the namespace of the thread that starts it. Its encrypted packets leave from there.
   const output = level === 'error' ? ('output' as const) : ('ignore' as const)
   const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LOG_LEVEL: level }
+  const mounting = `exec unshare --mount sh -c 'mount --bind "$0" ${dirname(socketFolder)} && exec "$@"' "$@"`
+  const [file, ...args] = needsOwnMount() ? ['/bin/sh', '-c', mounting, 'sh', folder, program] : [program]
   return kernel.run(() =>
-    spawnWithFds(program, ['-f', name], { descriptors: ['ignore', output, output], env, cwd: '/' }),
+    spawnWithFds(file, [...args, '-f', name], { descriptors: ['ignore', output, output], env, cwd: '/' }),
   )
 }
 

@@ -11,6 +11,7 @@ import { nameOf, reachNodes, type NodeHost } from '../../../hosts/node-hosts.js'
 import { Packages, type ExaminedHost } from '../../../hosts/packages.js'
 import { readBackupFacts } from './backup-facts.js'
 import { listClosingPorts, obeysFirewallSince, type ClosingPort } from './closing-ports.js'
+import { checkTunnels } from './tunnel-checks.js'
 
 export interface Target extends NodeHost, ExaminedHost {
   /** The release that the host ran when the command began, or before its daemon stopped. */
@@ -75,6 +76,7 @@ export async function surveySwarm(context: Context, packagePaths: readonly strin
     if (!hasBegun && isAtLeast(version, withoutPatch(currentRelease))) {
       await checkSteps(context.api, nodes, faults)
       await checkBackupSteps(context, examined, faults)
+      await checkTunnels(context, targets, faults)
     }
   }
   const firstObeying = isAtLeast(version, obeysFirewallSince)
