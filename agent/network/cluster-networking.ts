@@ -11,6 +11,7 @@ import type { NetworkController } from '#engine/network/controller.js'
 import { macOfIpv4, type StoredNetwork } from '#engine/network/endpoint.js'
 import { presentOptionsOf, sendsEncrypted, usesTunnels } from '#model/networks/encrypted-option.js'
 import { proxyUid } from '../http/proxy-user.js'
+import { BridgedNetworks } from './bridged-networks.js'
 import { Changeovers } from './changeovers.js'
 import { ClosedPorts } from './http/closed-ports.js'
 import { HttpDevice } from './http/http-device.js'
@@ -64,6 +65,7 @@ export class ClusterNetworking implements Disposable {
   private readonly ingress: IngressRouter
   private readonly staleConnections: StaleConnections
   private readonly httpDevice: HttpDevice
+  private readonly bridged: BridgedNetworks
   private readonly closedPorts: ClosedPorts
   private readonly holds: ClientHolds
   private readonly changeovers: Changeovers
@@ -80,6 +82,7 @@ export class ClusterNetworking implements Disposable {
     this.ingress = new IngressRouter(controller, tables, { clock: deps.clock, rng: controller.rng, log, wake, holders })
     this.staleConnections = new StaleConnections({ tables, onHost: (act) => controller.kernel.run(act), proxyUid, log })
     this.httpDevice = new HttpDevice({ controller, tables, uid: proxyUid })
+    this.bridged = new BridgedNetworks(deps)
     this.repairs = new Repairs({
       clock: deps.clock,
       rng: controller.rng,
@@ -189,6 +192,7 @@ export class ClusterNetworking implements Disposable {
           if (network.spec.ingress && !touched.whole.has(id)) await this.attempt(this.remotesPartOf(id))
       await this.updateBalancing(touched)
       await this.forgetNetworks(touched)
+      await this.bridged.followTables()
       for (const id of touched.networks) this.wakeTableWaiters(id)
       if (touched.whole.size > 0) await this.changeovers.update()
     })
@@ -239,7 +243,7 @@ export class ClusterNetworking implements Disposable {
       return network.spec.name
     }
     if (!tables.networks.has(network.id)) await this.waitForTable(network)
-    // The task's copy may be from before the network was encrypted.
+    // The task's copy may be from before the network was encrypted or got a bridge.
     const readNewest = (): StoredNetwork => storedNetwork(tables.networks.get(network.id)?.network ?? network)
     const stored = readNewest()
     await this.waitUntilNameIsFree(stored)
@@ -264,6 +268,7 @@ export class ClusterNetworking implements Disposable {
   /** No task of this node uses the network any more. The managers' tables tell when others are removed. */
   async release(network: Network): Promise<void> {
     if (isNodeLocal(network)) await this.deps.controller.networks.forgetCluster(network.id)
+    else await this.bridged.release(network.id)
   }
 
   /** Closes sockets. The kernel's state stays. */

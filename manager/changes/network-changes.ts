@@ -1,7 +1,7 @@
 /*
- * Gives a stack's networks the settings that a request has for them. A network gets `attachable` and encryption in place. For any
- * other setting, it is replaced by one with the same name. A node has only one network of a name, and the two cannot reach each other,
- * so all tasks on the old one stop at once, as under Compose.
+ * Gives a stack's networks the settings that a request has for them. A network gets `attachable`, encryption and a bridge in
+ * place. For any other setting, it is replaced by one with the same name. A node has only one network of a name, and the two
+ * cannot reach each other, so all tasks on the old one stop at once, as under Compose.
  */
 import { mention } from '#model/access/mention.js'
 import { conflict } from '#base/errors.js'
@@ -9,6 +9,7 @@ import type { IdSource } from '#base/id.js'
 import { listSome } from '#base/list-some.js'
 import type { Network, NetworkSpec } from '#model/network.js'
 import { attachabilityOf, opennessOf, withAttachability } from '#model/networks/attachable.js'
+import { isBridged, withBridged } from '#model/networks/bridged.js'
 import {
   encryptedOption,
   isEncrypted,
@@ -83,11 +84,12 @@ export class NetworkChanges {
     const spec = this.goesBack ? narrowNetwork(asked, old.spec) : asked
     this.notes.push(...describeKeptSettings(spec, asked))
     const differences = this.listDifferences(old, spec)
-    const next = withEncryptionOf(spec, old)
+    const encrypted = withEncryptionOf(spec, old)
     if (differences.length === 0) {
-      if (next !== old) tx.update('network', next)
+      if (encrypted !== old) tx.update('network', encrypted)
       return unchanged
     }
+    const next = isBridged(spec) ? { ...encrypted, spec: withBridged(encrypted.spec, true) } : encrypted
     const isInPlace = this.listDifferences(next, withAttachability(spec, attachabilityOf(old.spec))).length === 0
     const obstacle =
       isInPlace && opennessOf(spec) >= opennessOf(old.spec) ? undefined : this.findObstacle(old, isInPlace)

@@ -43,18 +43,25 @@ export class AddressBook {
     }
   }
 
-  /** Allocates an address of each family of the network, or the requested ones: all or none. */
-  allocate(network: StoredNetwork, settings: EndpointSettings): EndpointAddresses {
+  /**
+   * Allocates an address of each family of the network, or the requested ones: all or none. `hasBridge` tells whether the
+   * host is the gateway of an overlay network.
+   */
+  allocate(network: StoredNetwork, settings: EndpointSettings, hasBridge = false): EndpointAddresses {
+    // Nothing leaves an internal network, and another network leads out of an overlay network without a bridge.
+    const isOverlay = network.driver === 'overlay'
+    const leadsOut = !network.internal && (!isOverlay || hasBridge)
+    const leadsOut6 = leadsOut && (!isOverlay || (network.enableIpv6 && !disablesIpv6(settings)))
     const ipv4 = this.take(network, 4, settings.ipv4Address)
     try {
       const ipv6 = takesIpv6(network, settings) ? this.take(network, 6, settings.ipv6Address) : noAddress
       return {
         ipv4Address: ipv4.address,
         ipv4PrefixLength: ipv4.prefixLength,
-        ipv4Gateway: ipv4.gateway,
+        ipv4Gateway: leadsOut ? ipv4.gateway : '',
         ipv6Address: ipv6.address,
         ipv6PrefixLength: ipv6.prefixLength,
-        ipv6Gateway: ipv6.gateway,
+        ipv6Gateway: leadsOut6 ? ipv6.gateway : '',
       }
     } catch (thrown) {
       if (ipv4.address !== '') this.spaceOf(network.id, ipv4.address)?.release(ipv4.address, this.clock.monotonicMs())
@@ -88,9 +95,7 @@ export class AddressBook {
     return {
       address,
       prefixLength: prefixLengthOf(from.subnet.subnet),
-      // Internal and overlay networks give no default route: nothing leaves the first, and another network serves the
-      // second.
-      gateway: network.internal || network.driver === 'overlay' ? '' : gatewayOf(from.subnet),
+      gateway: gatewayOf(from.subnet),
     }
   }
 

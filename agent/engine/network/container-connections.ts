@@ -58,7 +58,7 @@ export class ContainerConnections {
         const one = await this.addEndpoint(containerId, networkRef, settings)
         joined.push(one)
         asked.push(one.endpoint)
-        if (this.needsGateway(one)) {
+        if (this.needsGateway(one) && !wanted.some(({ network }) => this.leadsOutByHostBridge(network))) {
           const { id } = await this.deps.networks.gateway()
           joined.push(await this.addEndpoint(containerId, id, { containerName: settings.containerName }))
         }
@@ -293,7 +293,7 @@ export class ContainerConnections {
       network,
       settings,
       isolatesContainers: linked.isolatesContainers(network),
-      addresses: pluginAddresses ?? addresses.allocate(network, settings),
+      addresses: pluginAddresses ?? addresses.allocate(network, settings, networks.bridgeOf(network) !== undefined),
       devices,
       hasMacs,
       choosesMac: driver.choosesMacs ?? false,
@@ -375,6 +375,12 @@ export class ContainerConnections {
         }
       }),
     )
+  }
+
+  private leadsOutByHostBridge(networkRef: string): boolean {
+    const { networks } = this.deps
+    const network = networks.resolve(networkRef)
+    return !network.internal && networks.overlayDriver.hostBridges.has(network)
   }
 
   /** Whether the endpoint's network has no way to the outside, and the container has none yet. */

@@ -26,6 +26,7 @@ import { OutboundIpv6 } from './outbound-ipv6.js'
 import { Repairs, type Part } from './repairs.js'
 import { Networks, publicNetwork } from './networks.js'
 import type { DataPath } from './drivers/overlay/data-path.js'
+import { wantsHostBridge } from './drivers/overlay/host-bridges.js'
 import { VxlanFilter } from './drivers/overlay/vxlan-filter.js'
 import { NetworkPlugins } from './drivers/plugin/network-plugins.js'
 import type { HeldPort } from './ports/port-allocator.js'
@@ -124,7 +125,10 @@ export class NetworkController implements Disposable {
     })
     this.networks = new Networks({
       ...others,
-      onClusterNetworks: () => this.vxlanFilter.update(),
+      onClusterNetworks: () => {
+        this.vxlanFilter.update()
+        if (this.networks.all().some(wantsHostBridge)) this.firewall.others.changed()
+      },
       ...(this.plugins && { plugins: this.plugins }),
       encryption: this.encryption,
       forwarding: this.firewall.forwarding,

@@ -57,8 +57,12 @@ export function isHostPrefix(prefix: Prefix): boolean {
   return prefix.length >= shortestPrefix[prefix.family] && !everyHost.some((one) => containsPrefix(one, prefix))
 }
 
-/** Throws `forbidden` for a subnet that overlaps one of this host's interfaces, or `invalid`. */
-export function checkOnHost(links: Pick<Links, 'list' | 'addresses'>, subnets: readonly string[]): void {
+/** Throws `forbidden` for a subnet that overlaps one of this host's interfaces but `ignored`, or `invalid`. */
+export function checkOnHost(
+  links: Pick<Links, 'list' | 'addresses'>,
+  subnets: readonly string[],
+  ignored: readonly string[] = [],
+): void {
   const names = new Map(links.list().map(({ index, name }) => [index, name]))
   const own = links.addresses().map(({ address, prefixLength, index }) => ({
     prefix: parseSubnet(`${address}/${prefixLength}`),
@@ -67,7 +71,9 @@ export function checkOnHost(links: Pick<Links, 'list' | 'addresses'>, subnets: r
   for (const subnet of subnets.filter((one) => !isSizeRequest(one))) {
     const wanted = parseSubnet(subnet)
     // Ingress devices only have the data path's address, which its own interface has as well.
-    const clash = own.find(({ prefix, name }) => overlaps(prefix, wanted) && !name.startsWith('lo'))
+    const clash = own.find(
+      ({ prefix, name }) => overlaps(prefix, wanted) && !name.startsWith('lo') && !ignored.includes(name),
+    )
     if (!clash) continue
     throw new StatusError(
       'forbidden',

@@ -26,6 +26,7 @@ import type { HostTable } from './firewall/host-table.js'
 import type { LinkOpening, PortForward } from './firewall/host-ruleset.js'
 import { Surroundings } from './surroundings.js'
 import { NetworkTable } from './network-table.js'
+import { HostBridges, wantsHostBridge } from './drivers/overlay/host-bridges.js'
 import { OverlayDriver } from './drivers/overlay/overlay-driver.js'
 import type { ParentDriver } from './drivers/parent-driver.js'
 import type { PlannedPools } from './drivers/plugin/ipam-plugins.js'
@@ -87,13 +88,14 @@ export class Networks {
     this.surroundings = new Surroundings({
       kernel: deps.kernel,
       networks: () => this.all(),
-      bridgeOf: (network) => (network.driver === this.bridgeDriver.name ? this.deviceOf(network) : undefined),
+      bridgeOf: (network) => this.bridgeOf(network),
     })
     this.table = new NetworkTable(deps.store)
     const lingering = new LingeringLinks(deps)
     const ended = new EndedNamespaces(deps, lingering)
     this.bridgeDriver = new BridgeDriver(deps.kernel, deps.table, deps.options.mtu ?? 1500, lingering, ended)
-    this.overlayDriver = new OverlayDriver(deps.kernel, deps.overlayDir, deps.encryption, deps.log)
+    const hostBridges = new HostBridges(deps.kernel, deps.table, this.bridgeDriver)
+    this.overlayDriver = new OverlayDriver(deps.kernel, deps.overlayDir, deps.encryption, deps.log, hostBridges)
     const onParents = [new MacvlanDriver(deps.kernel), new IpvlanDriver(deps.kernel)]
     this.parentDrivers = new Map(onParents.map((driver) => [driver.name, driver]))
     const drivers: NetworkDriver[] = [
@@ -126,6 +128,11 @@ export class Networks {
   }
   bridges(): StoredNetwork[] {
     return this.all().filter((network) => network.driver === this.bridgeDriver.name)
+  }
+  /** The device on which the host is the network's gateway. Of the overlay networks, only some have one. */
+  bridgeOf(network: StoredNetwork): string | undefined {
+    const hasBridge = network.driver === this.bridgeDriver.name || this.overlayDriver.hostBridges.has(network)
+    return hasBridge ? this.deviceOf(network) : undefined
   }
   driverOf(network: StoredNetwork): NetworkDriver {
     return this.driver(network.driver)
@@ -161,8 +168,11 @@ export class Networks {
       }
       if (!network.configOnly) this.deps.addresses.addNetwork(network)
     }
+    const bridged = this.all().filter((network) => this.overlayDriver.hostBridges.exists(network))
     this.deps.table.load({
-      networks: this.bridges().map((network) => tableNetwork(network, this.bridgeDriver.options(network))),
+      networks: [...this.bridges(), ...bridged].map((network) =>
+        tableNetwork(network, this.bridgeDriver.options(network)),
+      ),
       forwards,
       openings,
     })
@@ -287,7 +297,7 @@ export class Networks {
     }
   }
 
-  /** Stores a cluster network as the managers describe it. Nothing is created in the kernel yet. */
+  /** Stores a cluster network as the managers describe it. Nothing but the host's bridge is created in the kernel yet. */
   async ensureCluster(network: StoredNetwork): Promise<void> {
     const present = this.table.get(network.id)
     const named = this.table.byName(network.name)
@@ -298,6 +308,8 @@ export class Networks {
     for (const endpoint of this.deps.endpoints.ofNetwork(network.id)) this.deps.addresses.adopt(endpoint)
     const saved = this.table.put(network)
     this.deps.onClusterNetworks()
+    // Without the bridge, containers still work. The network's repair tries again, and reports the cause.
+    if (wantsHostBridge(network)) await this.attempt(network, () => this.make(network))
     await saved
   }
 

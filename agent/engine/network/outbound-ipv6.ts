@@ -12,7 +12,13 @@ import { switchIpv6 } from './interface-ipv6.js'
 import type { ExpectedDevice } from './namespace-state.js'
 import type { Networks } from './networks.js'
 import type { NetworkOptions } from './options.js'
-import { outboundAddressOf, outboundPrefixes, outboundSubnetOf, type OutboundPrefix } from './outbound-prefixes.js'
+import {
+  outboundAddressOf,
+  outboundGateway as gateway,
+  outboundPrefixes,
+  outboundSubnetOf,
+  type OutboundPrefix,
+} from './outbound-prefixes.js'
 import type { Part } from './repairs.js'
 import type { SandboxWatchers } from './sandbox-watchers.js'
 
@@ -26,8 +32,6 @@ export interface OutboundIpv6Deps {
   options: NetworkOptions
 }
 
-/** The address of each bridge. The kernel looks for neighbours only from a device with a link-local address. */
-const gateway = { address: 'fe80::1', prefixLength: 64 }
 /** Higher than the kernel's default, so that the route of a network with its own IPv6 goes first. */
 const routeMetric = 2_048
 
@@ -136,10 +140,12 @@ export class OutboundIpv6 {
 
   /** Whether it is a bridge of skep without IPv6, which the host masquerades. Others are routed as their user wants. */
   private canCarry(network: StoredNetwork): boolean {
-    const { bridgeDriver } = this.deps.networks
-    if (network.driver !== bridgeDriver.name || network.enableIpv6 || network.adoptedDevice) return false
-    const { masquerade, inhibitIpv4, mtu } = bridgeDriver.options(network)
-    return masquerade && !inhibitIpv4 && mtu >= ipv6MtuMin
+    const { kernel, networks } = this.deps
+    if (networks.bridgeOf(network) === undefined || network.enableIpv6 || network.adoptedDevice) return false
+    const { device, masquerade, inhibitIpv4, mtu } = networks.bridgeDriver.options(network)
+    // The bridge of an overlay network has the MTU of its port.
+    const presentMtu = network.driver === 'overlay' ? (kernel.state.read().devices.get(device)?.mtu ?? 0) : mtu
+    return masquerade && !inhibitIpv4 && presentMtu >= ipv6MtuMin
   }
 
   /** The IPv6 settings that the bridges of these endpoints need. They stay until the bridge is removed. */

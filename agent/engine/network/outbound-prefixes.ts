@@ -23,3 +23,6 @@ export function outboundSubnetOf(prefix: OutboundPrefix, ipv4Subnet: string): st
   const [outer, inner] = [parseSubnet(prefix), parseSubnet(ipv4Subnet)]
   return prefixText({ family: 6, base: outer.base + inner.base, length: outer.length + inner.length })
 }
+
+/** The address of each bridge. The kernel looks for neighbours only from a device with a link-local address. */
+export const outboundGateway = { address: 'fe80::1', prefixLength: 64 }

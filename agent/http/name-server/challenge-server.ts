@@ -93,7 +93,7 @@ export class ChallengeServer {
 /** Leaves out loopback and the bridges of containers and virtual machines, where local resolvers have port 53. */
 export function listOuterAddresses(): string[] {
   return Object.entries(networkInterfaces())
-    .filter(([device]) => !/^(sk|br-[0-9a-f]{12}|docker|podman|virbr|lx[cd]br|incusbr)/.test(device))
+    .filter(([device]) => !/^(sk|br-[0-9a-z]{12}|docker|podman|virbr|lx[cd]br|incusbr)/.test(device))
     .flatMap(([, addresses = []]) => addresses.map(({ address }) => address))
     .filter((address) => !/^(127\.|169\.254\.|::1$|fe80:)/.test(address))
 }

@@ -104,7 +104,7 @@ function elementsOf(
           family === 4 ? endpoint.ipv4Address : (endpoint.outboundIpv6Address ?? endpoint.ipv6Address),
         )
         .filter((address) => address !== '')
-    const here = of(({ driver }) => driver === 'bridge')
+    const here = of(({ driver, ownBridge }) => driver === 'bridge' || ownBridge !== undefined)
     const ingress = of((one) => one.ingress)
     const [own] = [...of(({ driver, ingress: isIngress }) => driver === 'overlay' && !isIngress), ...ingress]
     for (const address of here) {

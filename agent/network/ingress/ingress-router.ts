@@ -88,8 +88,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     this.device = new IngressDevice(kernel, networks.overlayDriver)
     this.callers = new IngressCallers((id) => {
       const network = networks.get(id)
-      if (network?.driver !== 'bridge' || network.adoptedDevice) return network
-      return { ...network, ownBridge: networks.bridgeDriver.options(network).device }
+      return network && !network.adoptedDevice ? { ...network, ownBridge: networks.bridgeOf(network) } : network
     })
     this.table = new IngressTable(kernel, () => controller.firewall.gate.isOn)
     this.localRoutes = new LocalRoutes(kernel, deps.log)

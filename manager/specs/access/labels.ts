@@ -11,10 +11,11 @@ import { sealedPortsLabel, sealedRoutesLabel } from '#model/stacks/sealed-sites.
 import { stackLabel } from '#model/stacks/stack.js'
 import { buildInputsLabel } from '#model/stacks/stack-source.js'
 import { notAttachableLabel } from '#model/networks/attachable.js'
+import { bridgedLabel } from '#model/networks/bridged.js'
 import { projectLabel } from '#model/stacks/takeover.js'
 import { isOwnRepositoryLabel } from '#model/upgrade/own-repositories.js'
 import { routesRule } from './route-rules.js'
-import { checkedAbove, open, quoted, type Rule } from './rules.js'
+import { allow, checkedAbove, open, quoted, type Rule } from './rules.js'
 
 /** What a deployer needs for each setting. One that is missing here is refused. */
 export const settingRules: Readonly<Record<string, Rule<string>>> = {
@@ -71,6 +72,9 @@ export function labelsOn(carrier?: Carrier): Rule<Record<string, string>> {
       if (label === projectLabel && carrier === 'volume' && text === context.stack) return []
       // It only closes a network.
       if (label === notAttachableLabel && carrier === undefined) return []
+      // The hosts get an address and a route in its subnet, as for any bridge.
+      if (label === bridgedLabel && carrier === undefined)
+        return { ...allow('NetworkDriver', 'bridge'), hint: 'A network with "driver: overlay" does not need this' }
       // They only lead later deployments to mounts, which have their own rules.
       if ([projectPathsLabel, replacedPathLabel, volumesFromLabel].includes(label)) return []
       // The deployment or build that takes these images needs the grants for them.

@@ -5,6 +5,7 @@ import { bridgeOptionPrefix } from '#model/networks/bridge-warnings.js'
 import type { ConfigSpec, SecretSpec } from '#model/engine-api/secret.js'
 import { isAddress } from '#model/networks/address-text.js'
 import { notAttachableLabel } from '#model/networks/attachable.js'
+import { bridgedLabel, isFixedSubnet } from '#model/networks/bridged.js'
 import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
 import { dataBytesMax, withinDataLimit } from '#model/secret.js'
 import { readFileUpTo } from '#sys/read-text.js'
@@ -23,8 +24,11 @@ export interface StackNetworks {
   nameOf: ReadonlyMap<string, string>
 }
 
-/** The networks that services use: the networks of the file, and `default` if a service names none. */
-export function networksOf({ services, networks = {} }: StackFile, stack: string): StackNetworks {
+/**
+ * The networks that services use: the networks of the file, and `default` if a service names none. With `hasDefaults`, a network
+ * without a driver is a bridge, as under Compose.
+ */
+export function networksOf({ services, networks = {} }: StackFile, stack: string, hasDefaults = false): StackNetworks {
   const own: NetworkCreate[] = []
   const external: string[] = []
   const nameOf = new Map<string, string>()
@@ -35,7 +39,7 @@ export function networksOf({ services, networks = {} }: StackFile, stack: string
     const there = externalName(network, key)
     nameOf.set(key, there ?? network?.name ?? scopedName(stack, key))
     if (there !== undefined) external.push(there)
-    else own.push(ownNetwork(network ?? {}, nameOf.get(key) ?? key, stack, fixedAddresses(services, key)))
+    else own.push(ownNetwork(network ?? {}, nameOf.get(key) ?? key, stack, fixedAddresses(services, key), hasDefaults))
   }
   return { own, external, nameOf }
 }
@@ -73,6 +77,7 @@ function ownNetwork(
   name: string,
   stack: string,
   fixed: readonly [service: string, address: string][],
+  hasDefaults: boolean,
 ): NetworkCreate {
   const { ipam, driver, driver_opts: given = {} } = network
   const isLocal = driver === undefined || driver === 'bridge' || driver === 'default'
@@ -86,12 +91,14 @@ function ownNetwork(
       AuxiliaryAddresses: kept.length > 0 ? { ...Object.fromEntries(kept), ...pool.aux_addresses } : pool.aux_addresses,
     })
   })
+  const isBridged = hasDefaults && isLocal && ipam?.config?.some(({ subnet }) => isFixedSubnet(subnet))
   return {
     Name: name,
     Driver: isLocal ? 'overlay' : driver,
     Labels: {
       ...stackLabels(stack, network.labels),
       ...(network.attachable === false && { [notAttachableLabel]: 'true' }),
+      ...(isBridged && { [bridgedLabel]: 'true' }),
     },
     ...defined({
       Internal: network.internal,

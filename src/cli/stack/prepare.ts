@@ -101,13 +101,13 @@ export async function prepareStack(
     stack,
   )
   const services = Object.entries(named.services)
-  const asWritten = convertFile(named, stack)
+  const asWritten = convertFile(named, stack, options)
   const project = await options.findProject?.()
   const listPresent = () => listStackServices(context.api, stack)
   const { file, decided } = options.hasDefaults
     ? await placePaths(context, named, { stack, project, listPresent, mayAsk: options.mayAsk ?? false })
     : { file: named, decided: noPaths }
-  const converted = file === named ? asWritten : convertFile(file, stack)
+  const converted = file === named ? asWritten : convertFile(file, stack, options)
   const shipment = await shipPaths(context, stack, file, decided.paths)
   const { headlines = [], asked } = (await shipment?.findConflicts(decided.data)) ?? {}
   const paths = await PathPlan.make(context, { stack, folder: file.folder, isCopy: options.isCopy }, decided, asked)
@@ -125,6 +125,7 @@ export async function prepareStack(
       const { secrets, configs, networks, unordered } = convertFile(
         dropIgnoredByDocker(file, stack, before).file,
         stack,
+        options,
       )
       shipment?.mountIn(unordered)
       return { Stack: stack, Secrets: secrets.own, Configs: configs.own, Networks: networks.own, Services: unordered }
@@ -144,7 +145,7 @@ export async function prepareStack(
   )
   for (const warning of kept.warnings) context.stderr.write(warning)
   const isAsConverted = kept.warnings.length === 0 && sharing === noSharing
-  const { unordered, ...objects } = isAsConverted ? converted : convertFile(sharing.adapt(kept.file), stack)
+  const { unordered, ...objects } = isAsConverted ? converted : convertFile(sharing.adapt(kept.file), stack, options)
   sharing.applyTo(unordered)
   shipment?.mountIn(unordered)
   const there = new Map(present.map((service) => [service.Spec?.Name ?? '', service]))
@@ -225,8 +226,9 @@ function reviewFile(
 function convertFile(
   file: StackFile,
   stack: string,
+  { hasDefaults }: Pick<ImageOptions, 'hasDefaults'>,
 ): Pick<PreparedStack, 'secrets' | 'configs' | 'networks'> & { unordered: ServiceSpec[] } {
-  const networks = networksOf(file, stack)
+  const networks = networksOf(file, stack, hasDefaults)
   const mistakes = new Mistakes(file.locations)
   const secrets = dataOf(file, 'secrets', stack, mistakes)
   const configs = dataOf(file, 'configs', stack, mistakes)

@@ -26,7 +26,12 @@ export function networksBackend(networks: NetworkController, engine: Engine, vie
     trace: (request, node) => (node === undefined ? view.trace(request) : view.traceFrom(node, request)),
     checkConfiguration: async (body) => networks.networks.checkForCluster(specOf(body)),
     isGlobalDriver: (name) => networks.isGlobalDriver(name),
-    checkSubnets: async (subnets) => checkOnHost(networks.kernel.links, subnets),
+    checkSubnets: async (subnets) => {
+      // The managers know which overlay networks are about to give their subnets up.
+      const overlays = networks.networks.all().filter(({ driver }) => driver === 'overlay')
+      const bridges = overlays.flatMap((network) => networks.networks.bridgeOf(network) ?? [])
+      checkOnHost(networks.kernel.links, subnets, bridges)
+    },
     list: async () => networks.list().map((network) => encodeDetails(networks.inspect(network.id))),
     inspect: async (ref) => encodeDetails(networks.inspect(ref)),
     create: async (body) => {

@@ -1,5 +1,6 @@
 import { builtInIpam, vniOption, type IpamConfig, type Network, type NetworkSpec } from '../network.js'
 import { attachabilityOf } from './attachable.js'
+import { hasFixedSubnet, isBridged } from './bridged.js'
 import { encryptedOption, isEncrypted, withDefaultEncryption } from './encrypted-option.js'
 import { isSizeRequest } from './subnet.js'
 
@@ -15,6 +16,9 @@ export function listNetworkDifferences(
   const [before, after] = [settingsOf(present.spec), settingsOf(withDefaultEncryption(wanted))]
   // Each network gets an identifier, so only a spec that names one can differ.
   if (!after.has(vniOption)) before.delete(vniOption)
+  // The bridge belongs to the subnet.
+  if (isBridged(present.spec) && !hasFixedSubnet(wanted) && after.get('driver') === 'overlay')
+    after.set('driver', 'bridge')
   const settings = [...new Set([...after.keys(), ...before.keys()])]
     .filter((key) => before.get(key) !== after.get(key))
     .map((key) => (after.has(key) ? `${key}: ${String(after.get(key))}` : `no ${key}`))
@@ -29,7 +33,7 @@ export function listNetworkDifferences(
 function settingsOf({ driver, ipam, ...spec }: NetworkSpec): Map<string, string | boolean> {
   const { [encryptedOption]: _, ...options } = driver.options
   return new Map<string, string | boolean>([
-    ['driver', driver.name || 'overlay'],
+    ['driver', isBridged(spec) ? 'bridge' : driver.name || 'overlay'],
     ['internal', spec.internal],
     ['encrypted', isEncrypted(driver.options)],
     ['attachable', attachabilityOf(spec)],

@@ -4,6 +4,7 @@ import { httpLabel, httpRoutesOf } from '../http/http-route.js'
 import { narrowRoutes } from '../http/narrower-routes.js'
 import type { NetworkSpec } from '../network.js'
 import { attachabilityOf, opennessOf, withAttachability } from '../networks/attachable.js'
+import { isBridged, withBridged } from '../networks/bridged.js'
 import { encryptedOption, isEncrypted, withDefaultEncryption, withEncryption } from '../networks/encrypted-option.js'
 import { narrowPorts } from '../networks/narrower-ports.js'
 import { listNetworkDifferences } from '../networks/network-differences.js'
@@ -60,16 +61,24 @@ export function describeKeptAccess({ spec, kept }: Narrowed): string[] {
 export function narrowNetwork(earlier: NetworkSpec, present: NetworkSpec): NetworkSpec {
   const isDecrypted = isEncrypted(present.driver.options) && !isEncrypted(earlier.driver.options)
   const { driver } = isDecrypted ? withEncryption(earlier, present.driver.options[encryptedOption] ?? '') : earlier
+  // A bridge that was added in place stays, because all tasks would have to stop for the network to lose it.
+  const isSame = driver.name === present.driver.name && subnetsOf(earlier) === subnetsOf(present)
+  const keepsBridge = isBridged(present) && (isBridged(earlier) || isSame)
   return {
-    ...withAttachability(earlier, attachabilityOf(opennessOf(earlier) > opennessOf(present) ? present : earlier)),
+    ...withAttachability(
+      withBridged(earlier, keepsBridge),
+      attachabilityOf(opennessOf(earlier) > opennessOf(present) ? present : earlier),
+    ),
     internal: earlier.internal || present.internal,
     driver,
   }
 }
 
+const subnetsOf = ({ ipam }: NetworkSpec): string => (ipam?.configs ?? []).map(({ subnet }) => subnet).join()
+
 /** A sentence for each setting of `earlier` that `narrowNetwork` has not taken. */
 export function describeKeptSettings(spec: NetworkSpec, earlier: NetworkSpec): string[] {
-  return listNetworkDifferences({ spec: withDefaultEncryption(spec) }, earlier).map(
+  return listNetworkDifferences({ spec: withDefaultEncryption(spec) }, isBridged(spec) ? withBridged(earlier, true) : earlier).map(
     (setting) => `network ${spec.name} does not go back to "${setting}", which would open it. For that, deploy a file`,
   )
 }

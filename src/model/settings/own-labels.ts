@@ -20,6 +20,7 @@ import { baseImagesLabel } from '../images/base-images.js'
 import { pulledImageLabel } from '../images/pulled-image.js'
 import { rebootLabel } from '../hosts/reboot.js'
 import { notAttachableLabel } from '../networks/attachable.js'
+import { bridgedLabel } from '../networks/bridged.js'
 import type { Service } from '../service.js'
 import { awaitedLabel } from '../services/sleep.js'
 import { projectPathsLabel, replacedPathLabel } from '../stacks/project-paths.js'
@@ -79,6 +80,11 @@ export const ownLabels: readonly DeclaredLabel[] = [
   own(sealedRoutesLabel, 'service', 'the routes under which the tasks of a sealed copy are asked for pages'),
   own(sealedPortsLabel, 'service', 'the published ports at which the tasks of a sealed copy are asked'),
   own(notAttachableLabel, 'network', 'its file says `attachable: false`'),
+  own(
+    bridgedLabel,
+    'network',
+    'its file asks for a [bridge with a fixed subnet](compose.md#a-bridge-with-a-fixed-subnet)',
+  ),
   own(dockerIdLabel, 'container', 'its ID in Docker before a [migration](migration.md)'),
   own(holderLabel, 'container', 'keeps an anonymous volume of this service during a [migration](migration.md)'),
   own(awaitedLabel, 'container', 'marks a task that requests may be waiting for'),

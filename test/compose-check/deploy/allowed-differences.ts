@@ -56,9 +56,13 @@ export const allowedDifferences: readonly AllowedDifference[] = [
   },
   {
     compose: "A service's name leads to its containers' addresses, which the host can reach too.",
-    skep: 'For other services it leads to a virtual IP. The host, and so `network_mode: host`, reaches only published ports.',
+    skep: 'For other services it leads to a virtual IP. The host, and so `network_mode: host`, reaches only published ports, unless the network has [a fixed subnet](compose.md#a-bridge-with-a-fixed-subnet).',
     reason: 'Networks span all hosts, and the address stays through updates.',
-    explains: ({ service, fact }) => service?.keys['network_mode'] === 'host' && /^reaches [\d.]+$/.test(fact),
+    // Only fixed addresses are asked for, and a host meets them unless their task runs on the second host.
+    explains: ({ step, service, fact }) =>
+      ['third deployment', 'daily commands'].includes(step) &&
+      service?.keys['network_mode'] === 'host' &&
+      /^reaches [\d.]+$/.test(fact),
   },
   {
     compose: 'A `VOLUME` or an anonymous volume keeps the files of the first image, and is left behind by `down`.',

@@ -1,6 +1,9 @@
 import { strict as assert } from 'node:assert'
+import { Client } from '#client/client.js'
+import { EngineApi } from '#client/engine.js'
 import type { Network } from '#model/network.js'
 import { attachabilityOf } from '#model/networks/attachable.js'
+import { isBridged } from '#model/networks/bridged.js'
 import { TaskState } from '#model/task-state.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { runLine } from './support/run-line.js'
@@ -112,6 +115,53 @@ describe('a network whose settings change', function () {
     assert.deepEqual([attachabilityOf(network().spec), running().map(({ id }) => id)], [false, before])
     await deploy('')
     assert.equal(attachabilityOf(network().spec), 'default')
+  })
+
+  describe('with a fixed subnet', () => {
+    const fixed = subnet('172.19.199.0/24')
+    async function withDefaults(settings: string, flags = '--yes', code = 0): Promise<string> {
+      if (!view().get('stack', 'shop')) {
+        const changes = { Stack: 'shop', Defaults: true, Networks: [{ Name: 'shop_default', Driver: 'overlay' }] }
+        await new EngineApi(new Client({ host: daemon.host })).plans.apply(changes)
+      }
+      return deploy(settings, { services: web, flags, code })
+    }
+
+    for (const [settings, isWanted] of [
+      [`driver: bridge, ${fixed}`, true],
+      [fixed, true],
+      [`driver: overlay, ${fixed}`, false],
+      [subnet('0.0.0.0/22'), false],
+      ['driver: bridge', false],
+    ] as const)
+      it(`${isWanted ? 'has a' : 'has no'} bridge on the hosts for "${settings}"`, async () => {
+        await withDefaults(settings)
+        assert.equal(isBridged(network().spec), isWanted)
+      })
+
+    it('has no bridge under "stack deploy"', async () => {
+      await deploy(fixed)
+      assert.equal(isBridged(network().spec), false)
+    })
+
+    it('gains its bridge without a restart, and keeps it in a rollback and for a file without the subnet', async () => {
+      await withDefaults(`driver: overlay, ${fixed}`)
+      const before = running().map(({ id }) => id)
+      assert.match(await withDefaults(fixed, '--plan', 2), /^network n: driver: bridge$/m)
+      await withDefaults(fixed)
+      assert.doesNotMatch(await run('stack rollback shop'), /does not go back/)
+      await withDefaults('')
+      assert.deepEqual([isBridged(network().spec), running().map(({ id }) => id)], [true, before])
+    })
+
+    it('is replaced to lose its bridge, and does not get it back in a rollback', async () => {
+      await withDefaults(fixed)
+      const overlay = `driver: overlay, ${fixed}`
+      assert.match(await withDefaults(overlay, '--plan', 2), /^network n: driver: overlay, replaced$/m)
+      await withDefaults(overlay)
+      assert.match(await run('stack rollback shop'), /network shop_n does not go back to "driver: bridge"/)
+      assert.equal(isBridged(network().spec), false)
+    })
   })
 
   it('is refused while a service outside the stack uses it, or a job runs on it', async () => {

@@ -49,7 +49,7 @@ export interface FirewallState {
 }
 
 /** Loopback, and the devices of skep's and Docker's containers. No stranger comes in by them. */
-const innerDevice = new RegExp(`^(lo|${ingressDevice}|${httpDevice}|docker0|docker_gwbridge|br-[0-9a-f]{12})$`)
+const innerDevice = new RegExp(`^(lo|${ingressDevice}|${httpDevice}|docker0|docker_gwbridge|br-[0-9a-z]{12})$`)
 
 /** Decides which packets of containers pass this host: skep's nftables table, and its rules in other firewalls. */
 export class HostFirewall implements Disposable {

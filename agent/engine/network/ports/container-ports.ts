@@ -107,9 +107,10 @@ export class ContainerPorts {
   /** The endpoint that publishes a container's ports. Undefined for `host`, `none` and internal networks. */
   endpointOf(containerId: string): Endpoint | undefined {
     const { endpoints, networks } = this.deps
-    const ofBridges = endpoints
-      .ofContainer(containerId)
-      .filter((endpoint) => networks.get(endpoint.networkId)?.driver === 'bridge')
+    const ofBridges = endpoints.ofContainer(containerId).filter((endpoint) => {
+      const network = networks.get(endpoint.networkId)
+      return network !== undefined && networks.bridgeOf(network) !== undefined
+    })
     return gatewayEndpoint(ofBridges, 4) ?? gatewayEndpoint(ofBridges, 6)
   }
 

@@ -1,4 +1,5 @@
 import { mtuOption, type NetworkSpec } from '#model/network.js'
+import { isBridged, withBridged } from '#model/networks/bridged.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { StackSeal } from '#model/stacks/stack-seal.js'
 
@@ -13,7 +14,7 @@ export function sealNetwork(
   const options = Object.entries(driver.options).filter(([key]) => key === 'encrypted' || key === mtuOption)
   return {
     name,
-    labels,
+    labels: withBridged({ labels }, false).labels,
     driver: { name: 'overlay', options: driver.name === 'overlay' ? Object.fromEntries(options) : {} },
     ipv6Enabled,
     internal: !(openings?.egress.length && name === egressNetworkNameOf(labels[stackLabel] ?? '')),
@@ -25,7 +26,7 @@ export function sealNetwork(
 }
 
 export function isSealedNetwork({ labels, driver, internal, attachable }: NetworkSpec, stack: string): boolean {
-  return labels[stackLabel] === stack && driver.name === 'overlay' && internal && !attachable
+  return labels[stackLabel] === stack && driver.name === 'overlay' && internal && !attachable && !isBridged({ labels })
 }
 
 /** The only network of a fork that is not internal. The seal decides which services join it. */

@@ -2,6 +2,7 @@ import { listSome } from '#base/list-some.js'
 import type { NetworkCreate } from '#client/networks.js'
 import type { Changes } from '#client/plans.js'
 import { adviseVolume } from '#model/data/path-gap.js'
+import { bridgedLabel } from '#model/networks/bridged.js'
 import { isSystemPath } from '#model/data/task-data.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { Network } from '#model/engine-api/network.js'
@@ -144,7 +145,7 @@ function replacementOf(bridge: Network, project: ReplacedProject, { networks }: 
     Attachable: true,
     Internal: isInternal,
     EnableIPv6: hasIpv6,
-    Labels: labels ?? {},
+    Labels: { ...labels, ...(keepsSubnet && { [bridgedLabel]: 'true' }) },
     ...(keepsSubnet && { IPAM: { Config: bridge.IPAM?.Config ?? [] } }),
   }
 }

@@ -6,9 +6,11 @@ import { sealOf, sealStack } from '#manager/stacks/rules/seal.js'
 import { sealedSettings } from '#manager/stacks/rules/seal/labels.js'
 import { unavailable } from '#base/errors.js'
 import { matchesStack } from '#model/access/user.js'
+import { withBridged } from '#model/networks/bridged.js'
 import type { ServiceSpec } from '#model/service.js'
 import { settings } from '#model/settings/settings.js'
 import { emptyChangeRequest, type ChangeRequest } from '#model/stacks/change-plan.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { drillCopyNameOf } from '#model/stacks/stack-seal.js'
 import { TestManager } from '../../../support/cluster/manager-loops.js'
 import { network, networkSpec } from '../../../support/cluster/objects.js'
@@ -38,6 +40,19 @@ describe('the seal of a stack', () => {
     assert.deepEqual(errors, [])
     return { spec: stored().spec, warnings: changes.flatMap(({ warnings }) => warnings).join('\n') }
   }
+
+  it('has no bridge on the hosts, whatever its file says', async () => {
+    const spec = networkSpec('copy_default')
+    const { errors } = await apply({
+      stack: 'copy',
+      networks: [withBridged(spec, true)],
+      services: [stackService('web', {}, 'copy')],
+    })
+    assert.deepEqual(
+      [errors, manager.store.view().byName('network', 'copy_default')?.spec.labels],
+      [[], { [stackLabel]: 'copy' }],
+    )
+  })
 
   it('has a decision for every setting', () => {
     assert.deepEqual(Object.keys(sealedSettings).sort(), settings.map(({ label }) => label).sort())

@@ -16,6 +16,8 @@ import type { BridgeOptions } from './bridge-options.js'
 import type { EndedNamespaces } from './ended-namespaces.js'
 import type { LingeringLinks } from './lingering-links.js'
 
+type BridgePort = Pick<Endpoint, 'hostLink'>
+
 /** Networks on this host: a Linux bridge, a veth pair for each endpoint, and rules in the host's nftables table. */
 export class BridgeDriver implements NetworkDriver {
   readonly name = 'bridge'
@@ -35,7 +37,8 @@ export class BridgeDriver implements NetworkDriver {
   }
 
   options(network: StoredNetwork): BridgeOptions {
-    return this.optionsOf(network.id, network.options)
+    // The host's bridge of an overlay network has the defaults: see host-bridges.ts.
+    return this.optionsOf(network.id, network.driver === 'overlay' ? {} : network.options)
   }
 
   deviceNames(network: StoredNetwork, endpointId: string): { containerPrefix: string; host: string } {
@@ -99,7 +102,7 @@ export class BridgeDriver implements NetworkDriver {
   }
 
   /** The settings of a user's own bridge, and of one without containers, are left to the administrator. */
-  findDrift(network: StoredNetwork, endpoints: readonly Endpoint[]): string | undefined {
+  findDrift(network: StoredNetwork, endpoints: readonly BridgePort[]): string | undefined {
     const options = this.options(network)
     const name = options.device
     const present = this.kernel.state.read()
@@ -109,9 +112,9 @@ export class BridgeDriver implements NetworkDriver {
     return drift
   }
 
-  repair(network: StoredNetwork, endpoints: readonly Endpoint[]): Endpoint[] {
+  repair<Port extends BridgePort>(network: StoredNetwork, endpoints: readonly Port[]): Port[] {
     const options = this.options(network)
-    if (!network.adoptedDevice) this.repairBridge(network, options)
+    if (!network.adoptedDevice) this.repairBridge(network)
     const { devices } = this.kernel.state.read()
     const bridge = devices.get(options.device)?.index
     if (bridge === undefined) return []
@@ -123,6 +126,13 @@ export class BridgeDriver implements NetworkDriver {
       this.bringPortUp(link.index, options)
     }
     return endpoints.filter(({ hostLink }) => !devices.has(hostLink))
+  }
+
+  repairBridge(network: StoredNetwork): void {
+    const options = this.options(network)
+    if (this.findBridgeDrift(network, options) === undefined) return
+    this.makeDevice(network, options)
+    this.kernel.restoreAddressRoutes(options.device, gatewaysOf(network, options))
   }
 
   async leave(_network: StoredNetwork, endpoint: Endpoint): Promise<void> {
@@ -164,12 +174,6 @@ export class BridgeDriver implements NetworkDriver {
       this.kernel.state.read().findDeviceDrift({ name, addresses, routes }) ??
       this.kernel.findSysctlDrift(network.enableIpv4 ? { [`net/ipv4/conf/${name}/route_localnet`]: '1' } : {})
     )
-  }
-
-  private repairBridge(network: StoredNetwork, options: BridgeOptions): void {
-    if (this.findBridgeDrift(network, options) === undefined) return
-    this.makeDevice(network, options)
-    this.kernel.restoreAddressRoutes(options.device, gatewaysOf(network, options))
   }
 
   private makePair(endpoint: Endpoint, bridge: number, options: BridgeOptions, sandbox: OpenSandbox): void {

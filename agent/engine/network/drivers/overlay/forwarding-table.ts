@@ -48,6 +48,10 @@ export class ForwardingTable {
   /** Takes over this host's endpoints from the table of another VXLAN device. Throws the kernel's error. */
   copyLocals(other: ForwardingTable): void {
     for (const [key, endpoint] of other.locals) this.setLocal(key, endpoint)
+}
+
+  hasLocal(key: string): boolean {
+    return this.locals.has(key)
   }
 
   /** Adds an endpoint on this host, which works when this returns. Throws the kernel's error. */

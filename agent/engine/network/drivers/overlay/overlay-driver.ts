@@ -12,7 +12,7 @@ import type { Endpoint, StoredNetwork } from '../../endpoint.js'
 import { ingressDevice } from '../../firewall/ingress-marks.js'
 import type { HostKernel } from '../../host-kernel.js'
 import { switchIpv6 } from '../../interface-ipv6.js'
-import type { NetworkSpec } from '../../types.js'
+import type { Family, NetworkSpec } from '../../types.js'
 import { changeoverOf, sendsEncrypted, usesTunnels } from '#model/networks/encrypted-option.js'
 import { effectiveMtu } from '#model/networks/path-mtu.js'
 import { httpDevice, isHttpNetwork } from '#model/http/http-network.js'
@@ -22,6 +22,7 @@ import { defaultMtu, hasAddress, hostBridgeEnd } from './data-path.js'
 import type { DataPath } from './data-path.js'
 import type { Reachable } from './forwarding.js'
 import type { ForwardingTable } from './forwarding-table.js'
+import { hostPortNameOf, listOutboundAddresses, type HostBridges, type HostPort } from './host-bridges.js'
 import { InterfaceMtu, mtuMinOf, networkMtuOf, type NetworkMtu } from './network-mtu.js'
 import { removeSegment, Segment } from './segment.js'
 import type { SegmentSettings, Way } from './segment-devices.js'
@@ -60,6 +61,7 @@ export class OverlayDriver implements NetworkDriver {
     private readonly folder: string,
     readonly encryption: Encryption,
     private readonly log: Logger,
+    readonly hostBridges: HostBridges,
   ) {
     this.interfaceMtu = new InterfaceMtu(kernel)
   }
@@ -92,8 +94,15 @@ export class OverlayDriver implements NetworkDriver {
     return { containerPrefix: 'eth', host: `${hostLinkPrefix}${endpointId.slice(0, 12)}` }
   }
 
-  /** Nothing is created before the network has a user. */
-  createNetwork(): void {}
+  forwards(network: StoredNetwork): Family[] {
+    return this.hostBridges.forwards(network)
+  }
+
+  /** Nothing but the host's bridge is created before the network has a user. */
+  createNetwork(network: StoredNetwork): void {
+    this.hostBridges.ensure(network)
+    if (this.active.has(network.id)) this.plugHostBridge(network)
+  }
 
   /** Rejects with `unsupported` and the reason if the network is encrypted and this host cannot encrypt. */
   async prepare(network: StoredNetwork): Promise<void> {
@@ -118,6 +127,7 @@ export class OverlayDriver implements NetworkDriver {
 
   async removeNetwork(network: StoredNetwork): Promise<void> {
     this.takeDown(network.id)
+    await this.hostBridges.remove(network)
   }
 
   join(network: StoredNetwork, endpoint: Endpoint, sandbox: OpenSandbox): void {
@@ -140,7 +150,7 @@ export class OverlayDriver implements NetworkDriver {
     const batch = new LinkBatch()
     // Every published port needs the ingress network, even on hosts without IPv6.
     const ipv6Address = network.ingress && !hasIpv6() ? '' : endpoint.ipv6Address
-    switchIpv6(sandbox, endpoint.interfaceName, ipv6Address !== '')
+    switchIpv6(sandbox, endpoint.interfaceName, ipv6Address !== '' || endpoint.outboundIpv6Address !== undefined)
     const addresses: [string, number][] = [
       [endpoint.ipv4Address, endpoint.ipv4PrefixLength],
       [ipv6Address, endpoint.ipv6PrefixLength],
@@ -160,32 +170,37 @@ export class OverlayDriver implements NetworkDriver {
     active.unresized.delete(endpoint.endpointId)
     const reachable: Reachable = {
       mac: endpoint.macAddress,
-      addresses: addresses.map(([address]) => address).filter((one) => one !== ''),
+      addresses: [...addresses.flatMap(([address]) => address || []), ...listOutboundAddresses(network, endpoint)],
       via: { port },
     }
     active.table.setLocal(endpoint.endpointId, reachable)
+    if (!active.table.hasLocal(hostBridgeEnd)) this.plugHostBridge(network)
     this.settle(network.id, active)
   }
 
   findDrift(network: StoredNetwork, endpoints: readonly Endpoint[]): string | undefined {
     const active = this.active.get(network.id)
-    if (!active) return endpoints.length > 0 ? 'its devices are missing' : undefined
+    if (!active) return endpoints.length > 0 ? 'its devices are missing' : this.hostBridges.findDrift(network, false)
     if (!hasWays(active)) return 'its encryption has to change'
     const changed = this.changedMtu(active)
     if (changed) return `its MTU has to change to ${changed.tcp}`
     if (endpoints.some(({ endpointId }) => active.unresized.has(endpointId))) return 'a container has its former MTU'
     const ports = endpoints.map(({ hostLink }) => hostLink)
-    return active.segment.findDrift(ports, active.table)
+    return active.segment.findDrift(ports, active.table) ?? this.hostBridges.findDrift(network, true)
   }
 
-  repair({ id }: StoredNetwork, endpoints: readonly Endpoint[]): readonly Endpoint[] {
-    const active = this.active.get(id)
-    if (!active) return endpoints
+  repair(network: StoredNetwork, endpoints: readonly Endpoint[]): readonly Endpoint[] {
+    const active = this.active.get(network.id)
+    if (!active) {
+      this.hostBridges.ensure(network)
+      return endpoints
+    }
     const ports = endpoints.map(({ hostLink }) => hostLink)
     this.updateWays(active)
     const deleted = active.segment.repair(ports, active.table)
     const changed = this.changedMtu(active)
     if (changed) this.resize(active, changed, endpoints)
+    this.createNetwork(network)
     return endpoints.filter(({ hostLink, endpointId }) => deleted.has(hostLink) || active.unresized.has(endpointId))
   }
 
@@ -203,10 +218,13 @@ export class OverlayDriver implements NetworkDriver {
   cleanUpEndpoint(network: StoredNetwork, endpoint: Endpoint): void {
     this.active.get(network.id)?.isolation?.remove(endpoint)
     this.deleteLocalEntry(network.id, endpoint.endpointId)
+    const table = this.active.get(network.id)?.table
+    if (this.hostBridges.has(network) && table?.localCount === 1 && table.hasLocal(hostBridgeEnd))
+      this.takeDown(network.id)
   }
 
   /** Adds a port for the host itself, under its own name. May be repeated, also with other addresses. */
-  plugHost(network: StoredNetwork, port: { name: string; mac: string; addresses: readonly string[] }): void {
+  plugHost(network: StoredNetwork, port: HostPort): void {
     const active = this.activate(network)
     using netns = this.kernel.run(() => Netns.current())
     const index = active.segment.plug(hostBridgeEnd, macOfHex('00000001', '06:42'), {
@@ -215,7 +233,11 @@ export class OverlayDriver implements NetworkDriver {
       name: port.name,
       mac: port.mac,
     })
-    active.table.setLocal(hostBridgeEnd, { mac: port.mac, addresses: port.addresses, via: { port: index } })
+    active.table.setLocal(hostBridgeEnd, {
+      mac: port.bridgeMac ?? port.mac,
+      addresses: port.addresses,
+      via: { port: index },
+    })
     this.settle(network.id, active)
   }
 
@@ -272,6 +294,13 @@ export class OverlayDriver implements NetworkDriver {
   close(): void {
     for (const active of this.active.values()) closeActive(active)
     this.active.clear()
+  }
+
+  private plugHostBridge(network: StoredNetwork): void {
+    const port = this.hostBridges.portOf(network)
+    if (!port) return
+    this.plugHost(network, port)
+    this.hostBridges.attach(network)
   }
 
   private deleteLocalEntry(networkId: string, key: string): void {
@@ -393,7 +422,7 @@ export class OverlayDriver implements NetworkDriver {
     const { segment, network } = active
     for (const { endpointId } of endpoints) active.unresized.add(endpointId)
     segment.resize(device, active.table)
-    segment.resizePair(hostBridgeEnd, { links: this.kernel.links, name: network.ingress ? ingressDevice : httpDevice })
+    segment.resizePair(hostBridgeEnd, { links: this.kernel.links, name: hostDeviceOf(network) })
     active.tcpMtu = tcp
     this.log.info('the MTU of a network has changed', { network: network.name, mtu: tcp })
   }
@@ -454,6 +483,11 @@ function isolateTasks(segment: Segment, { name, ingress }: StoredNetwork, log: L
 /** Whether its VXLAN devices are those that its options ask for. */
 function hasWays({ segment, network: { options } }: Active): boolean {
   return segment.isTunnelled === sendsEncrypted(options) && segment.wayCount === (changeoverOf(options) ? 2 : 1)
+}
+
+function hostDeviceOf(network: StoredNetwork): string {
+  if (network.ingress) return ingressDevice
+  return isHttpNetwork(network) ? httpDevice : hostPortNameOf(network)
 }
 
 function closeActive({ segment, table, isolation }: Active): void {

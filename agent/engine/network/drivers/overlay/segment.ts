@@ -258,7 +258,8 @@ export function removeSegment(path: string): void {
     using netns = Netns.open(path)
     using links = netns.run(() => Links.open())
     // The kernel removes the namespace later. Until then, its VXLAN identifier would be taken.
-    for (const { index } of vxlanNames.flatMap((name) => links.find(name) ?? []))
+    // So would the name of the host's device.
+    for (const { index } of [...vxlanNames, hostBridgeEnd].flatMap((name) => links.find(name) ?? []))
       links.apply(new LinkBatch().deleteLink(index))
   }
   deleteNetns(path)

@@ -152,6 +152,7 @@ const networkRows: [Partial<NetworkSpec>, RegExp][] = [
   [{ ingress: true }, /ingress network/],
   [{ configFrom: 'other' }, /another network/],
   [ipam('default', ['10.9.0.0/24']), /Subnet=10.9.0.0\/24$/],
+  [{ labels: { ...labelsOf('app'), 'skep.bridged': 'true' } }, /app --allow NetworkDriver=bridge$/],
   [ipam('plugin', []), /NetworkDriver=plugin$/],
   [{ name: 'proxy' }, /--network proxy$/],
   [{ labels: { ...labelsOf('app'), 'com.docker.swarm.predefined': 'true' } }, /only admins may set the label/],
