@@ -454,15 +454,16 @@ export class ClusterNetworking implements Disposable {
     if (table.network !== network) return
     const stored = storedNetwork(network)
     await controller.networks.overlayDriver.setRemotes(stored, remotes)
-    await this.storeEncryption(stored)
+    await this.storeChanges(stored)
   }
 
-  /** Stores a step of a changeover, and gives the network's devices the MTU for it. */
-  private async storeEncryption(network: StoredNetwork): Promise<void> {
+  /** A network that runs may get a bridge, or take a step towards encryption, which needs another MTU. */
+  private async storeChanges(network: StoredNetwork): Promise<void> {
     const { controller } = this.deps
-    const present = controller.networks.getUnlessLeaving(network.id)
-    if (!present || deepEqual(present.options, network.options)) return
-    await Promise.all([controller.networks.ensureCluster(network), controller.reconcileDevices()])
+    const { networks } = controller
+    const present = networks.getUnlessLeaving(network.id)
+    if (!present || deepEqual(present, network)) return
+    await Promise.all([networks.attempt(present, () => networks.ensureCluster(network)), controller.reconcileDevices()])
   }
 
   /** Only a few endpoints changed: skip the others. */

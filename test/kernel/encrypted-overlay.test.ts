@@ -1,10 +1,12 @@
 import { strict as assert } from 'node:assert'
+import { once } from 'node:events'
 import { existsSync, readFileSync, statSync } from 'node:fs'
-import { createServer, type Server, type Socket } from 'node:net'
+import { createServer, Socket, type Server } from 'node:net'
 import { join } from 'node:path'
 import { DeviceAttributes } from '#engine/kernel/device-attribute.js'
 import { LinkBatch, Links } from '#engine/kernel/link.js'
 import { inNetns, Netns } from '#engine/kernel/netns.js'
+import { Nft } from '#engine/kernel/nft.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import type { TableRow } from '#agent/network/tables/cluster-tables.js'
 import { tunnelAddressOf } from '#engine/network/drivers/wireguard/keys.js'
@@ -12,6 +14,7 @@ import { interfaceName } from '#engine/network/drivers/wireguard/tunnel.js'
 import { UapiConnection } from '#engine/network/drivers/wireguard/uapi-connection.js'
 import { socketPathOf } from '#engine/network/drivers/wireguard/userspace.js'
 import type { Network } from '#model/network.js'
+import { byDefault, changeoverOption } from '#model/networks/encrypted-option.js'
 import { systemClock } from '#sys/system-clock.js'
 import { EncryptedNode, encryptedNetwork, type EncryptedNodeSettings } from '../support/networks/encrypted-node.js'
 import { eventually } from '../support/eventually.js'
@@ -35,6 +38,7 @@ describe('encrypted overlay networks in the kernel', function () {
   let nodes: EncryptedNode[]
   let forwarding: Promise<void>
   let stopped: boolean
+  let networks: Network[]
   const servers: { close(): void }[] = []
 
   const rows = (): TableRow[] => [
@@ -45,8 +49,7 @@ describe('encrypted overlay networks in the kernel', function () {
         peer: { nodeId: node.id as never, hostname: node.id, address: node.address, ...(encryption && { encryption }) },
       }
     }),
-    { action: 'update', network: secret },
-    { action: 'update', network: plain },
+    ...networks.map((network): TableRow => ({ action: 'update', network })),
     ...nodes.flatMap((node, n) => [
       {
         action: 'update' as const,
@@ -105,6 +108,7 @@ describe('encrypted overlay networks in the kernel', function () {
     nodes = []
     forwarding = Promise.resolve()
     stopped = false
+    networks = [secret, plain]
   })
   afterEach(async () => {
     stopped = true
@@ -347,6 +351,117 @@ describe('encrypted overlay networks in the kernel', function () {
     await eventually('it answers', async () => /^again/.test((await hosts.ask(a, '10.0.1.4', 80, 1_000)) ?? ''))
   })
 
+  describe('that were plain', () => {
+    const plainWith = (options: Record<string, string>): Network => ({
+      ...plain,
+      driverState: { name: 'overlay', options: { ...plain.driverState?.options, ...options } },
+    })
+    const [accepting, sending] = ['accept', 'send'].map((step) => plainWith({ [changeoverOption]: step })) as [
+      Network,
+      Network,
+    ]
+    const encrypted = plainWith({ encrypted: byDefault })
+    const large = word.repeat(3_000)
+    const stepsOf = (node: EncryptedNode): string => node.tables.changeoverSteps().join()
+
+    async function beginPlain(): Promise<[EncryptedNode, EncryptedNode, string, string]> {
+      networks = [plain]
+      const [one, two] = await begin()
+      const [a, b] = [await one.container('p0', plain, '10.0.2.3'), await two.container('p1', plain, '10.0.2.4')]
+      await listen(b, 80, (socket) => socket.end(large))
+      return [one, two, a, b]
+    }
+    async function takeStep(network: Network, step: string): Promise<void> {
+      networks = [network]
+      forwardToNodes()
+      await forwarding
+      await eventually(`both have taken the step ${step}`, () => nodes.every((node) => stepsOf(node) === step))
+    }
+
+    it('change over under a connection, whichever node takes a step first', async () => {
+      const [one, two, a, b] = await beginPlain()
+      await listen(b, 7, (socket) => socket.pipe(socket))
+      const client = new Socket({ fd: inNetns(a, () => openSocket({ protocol: 'tcp', family: 4 })) })
+      servers.push({ close: () => client.destroy() })
+      client.connect(7, '10.0.2.4')
+      const exchange = async (text: string): Promise<void> => {
+        client.write(text)
+        for (let got = 0; got < text.length;) got += ((await once(client, 'data')) as [Buffer])[0].length
+      }
+      await exchange(large)
+      await takeStep(accepting, 'plain accept')
+      await exchange(large)
+      networks = [sending]
+      await one.apply('incremental', rows())
+      await exchange(word)
+      assert.equal(await hosts.ask(a, '10.0.2.4', 80), large)
+      await takeStep(sending, 'plain send')
+      using capture = new PacketCapture(hosts.host)
+      await exchange(large)
+      networks = [encrypted]
+      await two.apply('incremental', rows())
+      await exchange(large)
+      await takeStep(encrypted, '')
+      await exchange(large)
+      // A task that was created before the change still has the network as it was.
+      await one.container('late', plain, '10.0.2.9')
+      await flow(a, b, '10.0.2.4').exchange(large.slice(0, 8_000))
+      assert.equal(capture.holds(word), false)
+      for (const { overlayDir } of nodes) {
+        using links = inNetns(join(overlayDir, 'plain'), () => Links.open())
+        const vxlans = links.list().filter(({ kind }) => kind === 'vxlan')
+        assert.deepEqual(
+          vxlans.map(({ mtu, hasSource }) => [mtu, hasSource]),
+          [[1_370, undefined]],
+        )
+      }
+    })
+
+    it('go on after a restart at any step, also on a node that has missed all', async () => {
+      const [one, two, a] = await beginPlain()
+      two.stop()
+      for (const network of [accepting, sending, encrypted]) {
+        networks = [network]
+        await one.apply('incremental', rows())
+        one.stop()
+        await one.start(forwardToNodes, ['p0'])
+        if (network === accepting) assert.equal(await hosts.ask(a, '10.0.2.4', 80), large)
+        await one.apply('complete', rows())
+      }
+      using capture = new PacketCapture(hosts.host)
+      await two.start(forwardToNodes, ['p1'])
+      await two.apply('complete', rows())
+      assert.equal(await hosts.ask(a, '10.0.2.4', 80), large)
+      assert.equal(capture.holds(word), false)
+    })
+
+    it('stay as they are while a firewall stops the tunnels', async () => {
+      const [, , a] = await beginPlain()
+      const [one, two] = [hosts.host, hosts.client].map((netns) => inNetns(netns, () => Nft.open())) as [Nft, Nft]
+      servers.push(one, two)
+      for (const nft of [one, two])
+        nft.replaceTable('inet', 'own', 'chain input {\ntype filter hook input priority 0\nudp dport 51820 drop\n}')
+      networks = [accepting]
+      forwardToNodes()
+      await eventually('both have tunnels', () => nodes.every(({ keys }) => keys.length > 0))
+      await forwarding
+      assert.equal(await hosts.ask(a, '10.0.2.4', 80), large)
+      assert.deepEqual(nodes.map(stepsOf), ['', ''])
+      for (const nft of [one, two]) nft.run('delete table inet own')
+      await takeStep(accepting, 'plain accept')
+    })
+  })
+
+  it('work on a node that is alone and cannot encrypt', async () => {
+    const [one, two] = await begin({ program: undefined })
+    await two.clean()
+    nodes = [one]
+    await one.apply('complete', rows())
+    const [a, b] = [await one.container('s0', secret, '10.0.1.3'), await one.container('s2', secret, '10.0.1.5')]
+    await flow(a, b, '10.0.1.5').exchange(word)
+    assert.deepEqual(one.tables.troubles(), [])
+  })
+
   it('leave nothing behind after the last of them', async () => {
     const [one] = await begin({ idleMs: 2_000 })
     await one.container('s0', secret, '10.0.1.3')
@@ -356,6 +471,9 @@ describe('encrypted overlay networks in the kernel', function () {
     const { pid } = JSON.parse(readFileSync(join(one.tunnelDir, `${name}.process`), 'utf8')) as { pid: number }
     assert(existsSync(socketPathOf(name)))
     await one.controller?.removeSandbox('s0')
+    networks = [plain]
+    await forwarding
+    await one.apply('complete', rows())
     await eventually('the program has ended', () => !existsSync(`/proc/${pid}`))
     await eventually('the keys are gone', () => !existsSync(one.keyFile))
     assert.deepEqual(
@@ -363,6 +481,8 @@ describe('encrypted overlay networks in the kernel', function () {
       [[], false, false],
     )
     // They are started again when they are needed.
+    networks = [secret, plain]
+    await one.apply('complete', rows())
     await one.container('s0', secret, '10.0.1.3')
     assert.equal(one.keys.length, 1)
   })
@@ -373,7 +493,7 @@ describe('encrypted overlay networks in the kernel', function () {
       () => one.container('s0', secret, '10.0.1.3'),
       /network secret is encrypted, which this node cannot do: neither the kernel has WireGuard nor is the program wireguard-go installed: install the package wireguard-go/,
     )
-    assert.deepEqual([one.keys, existsSync(one.keyFile), existsSync(join(one.tunnelDir, 'netns'))], [[], false, false])
+    assert.deepEqual([one.keys, existsSync(one.keyFile)], [[], false])
     const [other] = await begin({ program: '/bin/false' })
     await assert.rejects(
       () => other.container('s0', secret, '10.0.1.3'),

@@ -13,6 +13,7 @@ import { Writer } from '../../support/clusters/writer.js'
 import { eventually } from '../../support/eventually.js'
 import { addLabUser } from '../../support/hosts/lab-users.js'
 import { KeptConnection } from '../../support/http/http-load.js'
+import { PacketCapture } from '../../support/networks/packet-capture.js'
 import { earlierCommand, earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
 import { FailedUpdates } from '../../support/releases/failed-updates.js'
 import { previousRelease as previous, tryEarlier } from '../../support/releases/run-earlier.js'
@@ -200,6 +201,15 @@ describe(`a stack under a writer, on two managers and a worker that are upgraded
     assert.equal(await readWord(), 'first')
     assertEnds(await leader.trySkep(...deployWords('second')), 0)
     assert.equal(await readWord(), 'second')
+  })
+
+  it('has encrypted its networks with that deployment', async () => {
+    for (const name of ['shop_default', 'ingress'])
+      assert.equal(await leader.skep('network', 'inspect', '-f', '{{.Options.encrypted}}', name), 'by-default')
+    using capture = new PacketCapture(worker.netns)
+    await lab.outside.http(`http://${leader.ipv4}:8090/a-marked-request`)
+    await leader.skep('service', 'exec', 'shop_idle', 'sh', '-c', 'wget -qO- http://journal/lines?a-marked"-"request')
+    assert.equal(capture.holds('a-marked-request'), false)
   })
 
   it('has lost no request and no row', async () => {

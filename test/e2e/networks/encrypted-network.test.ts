@@ -36,9 +36,12 @@ describe('encrypted networks of a swarm', function () {
     await Promise.all(lab.hosts.map((host) => host.docker('load', '-q', '-i', archive)))
     await first.docker('swarm', 'init')
     const token = await first.docker('swarm', 'join-token', '-q', 'worker')
-    for (const host of [second, third]) await host.docker('swarm', 'join', '--token', token, `${first.ipv4}:2377`)
-    await first.docker('network', 'create', '-d', 'overlay', '--opt', 'encrypted', 'secret')
-    await first.docker('network', 'create', '-d', 'overlay', 'plain')
+    for (const host of [second, third]) {
+      const { code, stderr } = await host.trySkep('swarm', 'join', '--token', token, `${first.ipv4}:2377`)
+      assert.deepEqual([code, /install the package wireguard-go/.test(stderr)], [0, host === third], stderr)
+    }
+    await first.docker('network', 'create', '-d', 'overlay', 'secret')
+    await first.docker('network', 'create', '-d', 'overlay', '--opt', 'encrypted=false', 'plain')
     const constraint = ['--constraint', `node.hostname != ${third.name}`]
     await service(
       '--name',
@@ -84,10 +87,10 @@ describe('encrypted networks of a swarm', function () {
       string,
       string
     >
-    assert.equal(options['encrypted'], '')
+    assert.equal(options['encrypted'], 'by-default')
     assert.match(
       (await third.tryDocker('info')).stderr,
-      /WARNING: Encrypted overlay networks cannot be used on this host: neither the kernel has WireGuard nor is the program wireguard-go installed: install the package wireguard-go/,
+      /WARNING: Encrypted overlay networks cannot be used with other hosts: neither the kernel has WireGuard nor is the program wireguard-go installed: install the package wireguard-go/,
     )
     assert.doesNotMatch((await first.tryDocker('info')).stderr, /WireGuard|Encrypted overlay/)
   })

@@ -18,6 +18,11 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
     '',
     '{"Hostname":"h","NodeID":"n","DataPathMtu":1500,"Findings":[{"Check":"disk","Level":"ok","Message":"m"}]}',
   ],
+  closedPorts: [
+    'closed-ports',
+    '[{"protocol":"tcp","address":"0.0.0.0","port":80}]',
+    '[{"Protocol":"tcp","Port":80,"Addresses":["192.0.2.1"],"IsMainFamily":true,"Firewall":"ufw","Command":"ufw allow 80/tcp"}]',
+  ],
   openPorts: [
     'open-ports',
     '',

@@ -71,7 +71,7 @@ describe('the findings about firewalls', () => {
   it("name ufw and its command if it closes the proxy's port", () => {
     const examine = (...allowed: string[]) =>
       findGuardedPorts(
-        [{ program: { name: 'iptables-nft', family: 4, backend: 'nft' }, family: 4, table: ufw(...allowed) }],
+        [{ program: { name: 'iptables-nft' }, family: 4, table: ufw(...allowed) }],
         listProxyPorts([80, 443]),
         [{ device: 'eth0', address: '192.0.2.1' }],
       )

@@ -87,6 +87,9 @@ class WiredTunnels implements Tunnels {
   routings = 0
   constructor(private readonly wire: Wire) {}
 
+  openSpace(): TunnelSpace {
+    return this.space
+  }
   choosePort(taken: readonly number[]): number {
     return taken.includes(51_820) ? 51_821 : 51_820
   }
@@ -158,6 +161,7 @@ describe('the encryption of a node', () => {
   const create = (id: string, tunnels = new WiredTunnels(wire), rotationMs = hourMs): Member => {
     const keyFile = join(folder, `${id}.json`)
     const encryption = new Encryption({ tunnels, clock, log: nullLogger, keyFile, rotationMs })
+    encryption.expectOthers(true)
     const member: Member = { id, encryption, tunnels, keyFile, cutOff: false, announced: [] }
     encryption.listen({ announce: () => void distributeKeys(), moved: () => Promise.resolve() })
     return member
@@ -410,7 +414,17 @@ describe('the encryption of a node', () => {
       return !existsSync(one.keyFile)
     })
     assert.equal(one.encryption.announcement, undefined)
-    assert.throws(() => one.encryption.inside(), /encryption has not begun on this node yet/)
+  })
+
+  it('needs no tunnel while its node is alone', async () => {
+    const { encryption, tunnels } = create('n1')
+    encryption.expectOthers(false)
+    await encryption.use(1_440)
+    assert.deepEqual([tunnels.opened, encryption.announcement], [0, undefined])
+    encryption.expectOthers(true)
+    await encryption.use(1_440)
+    assert.equal(tunnels.opened, 1)
+    encryption[Symbol.dispose]()
   })
 
   it('fails with the reason, leaves nothing behind, and can be tried again', async () => {
