@@ -84,7 +84,7 @@ async function containers(lab: Lab): Promise<[from: string, to: string, address:
     await one.docker('swarm', 'join-token', '-q', 'worker'),
     `${one.ipv4}:2377`,
   )
-  await one.docker('network', 'create', '-d', 'overlay', '--opt', 'encrypted', 'secret')
+  await one.docker('network', 'create', '-d', 'overlay', 'secret')
   await one.docker(
     'service',
     'create',

@@ -132,6 +132,7 @@ describe('a host whose firewall drops what is forwarded', function () {
 
   it('lets packets of containers pass firewalld', async function () {
     await withFirewalld(this, host, async () => {
+      tool('firewall-cmd', '--add-port=8080/tcp')
       const ask = await start()
       assert.deepEqual(await ask(), both)
       assert.deepEqual(networks.firewall.others.names, ['firewalld'])

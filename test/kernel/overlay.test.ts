@@ -322,8 +322,10 @@ describe('overlay networks in the kernel', function () {
     await one.container('d', '10.0.1.3', network)
     assert.deepEqual(one.segmentDevices(), ['again'])
     await one.controller?.createNetwork({ name: 'local' })
+    const namesake = clusterNetwork('local')
+    await one.apply('incremental', [{ action: 'update', network: namesake }])
     await assert.rejects(
-      async () => one.cluster?.ensure({ ...network, spec: { ...network.spec, name: 'local' } }),
+      async () => one.cluster?.ensure(namesake),
       /this host has a network of that name; rename or remove it/,
     )
   })
@@ -368,10 +370,15 @@ describe('overlay networks in the kernel', function () {
   })
 
   it('are not used in the clear when they are to be encrypted', async () => {
-    const secret = clusterNetwork('back', { driver: { name: 'overlay', options: { encrypted: '' } } })
+    const secret = clusterNetwork('secret', { driver: { name: 'overlay', options: { encrypted: '' } } })
+    const peer = { nodeId: 'another' as never, hostname: 'another', address: '192.0.2.2' }
+    await one.apply('incremental', [
+      { action: 'update', peer },
+      { action: 'update', network: secret },
+    ])
     await assert.rejects(
       async () => one.cluster?.ensure(secret),
-      /network back is encrypted, which this node cannot do/,
+      /network secret is encrypted, which this node cannot do/,
     )
   })
 

@@ -190,7 +190,7 @@ describe('a daemon without root', function () {
       )
     const client = ['run', '--rm', '--network', 'wide', image, 'sh', '-c']
     assert.equal(await other.docker(...client, 'wget -qO- here'), 'served')
-    assert.equal(await skep(...client, 'wget -qO- there; cat /sys/class/net/eth0/mtu'), 'served1450')
+    assert.equal(await skep(...client, 'wget -qO- there; cat /sys/class/net/eth0/mtu'), 'served1370')
 
     // While its daemon is away, names resolve, and the managers' probes are answered.
     const pid = await skep('inspect', '-f', '{{.State.Pid}}', await skep('ps', '-q', '--filter', 'name=here'))
