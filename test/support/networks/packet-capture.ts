@@ -1,5 +1,6 @@
 import { closeSync } from 'node:fs'
-import { nativeU32 } from '#engine/kernel/netlink-message.js'
+import koffi from 'koffi'
+import { nativeU16, nativeU32 } from '#engine/kernel/netlink-message.js'
 import { syscall, SystemCallError } from '#engine/kernel/ffi.js'
 import { inNetns } from '#engine/kernel/netns.js'
 
@@ -15,21 +16,28 @@ const rawNonBlocking = 3 | 0o4000 | 0o2000000
 const everything = 0x0300
 const solSocket = 1
 const receiveBufferForce = 33
-const bufferBytes = 64 * 1024 * 1024
+const attachFilter = 26
+/** The kernel takes only as much as is unread. */
+const bufferBytes = 512 * 1024 * 1024
 const solPacket = 263
 const packetStatistics = 6
 
+/** An instruction of classic BPF, as `struct sock_filter` in linux/filter.h has it. */
+export type FilterInstruction = readonly [code: number, skipIfTrue: number, skipIfFalse: number, value: number]
+
 /**
- * Captures all packets on all devices of a network namespace from its creation on (packet(7)). The kernel buffers them
- * until they are read.
+ * Captures the packets on all devices of a network namespace from its creation on (packet(7)): all, or those that a
+ * filter accepts. The kernel buffers them until they are read.
  */
 export class PacketCapture implements Disposable {
   private readonly fd: number
-  private readonly frame = new Uint8Array(65_536)
+  /** With segmentation offload, a frame has 64 KiB and its header. */
+  private readonly frame = new Uint8Array(2 * 65_536)
 
-  constructor(netns: string) {
+  constructor(netns: string, filter?: readonly FilterInstruction[]) {
     this.fd = inNetns(netns, () => socket(packetFamily, rawNonBlocking, everything))
     setsockopt(this.fd, solSocket, receiveBufferForce, nativeU32(bufferBytes), 4)
+    if (filter) this.attach(filter)
   }
 
   /**
@@ -57,6 +65,15 @@ export class PacketCapture implements Disposable {
 
   [Symbol.dispose](): void {
     closeSync(this.fd)
+  }
+
+  private attach(filter: readonly FilterInstruction[]): void {
+    const code = Buffer.from(filter.flatMap(([op, yes, no, value]) => [...nativeU16(op), yes, no, ...nativeU32(value)]))
+    // `struct sock_fprog`
+    const program = new Uint8Array(BigUint64Array.of(BigInt(filter.length), koffi.address(code)).buffer)
+    setsockopt(this.fd, solSocket, attachFilter, program, program.length)
+    // These have arrived before the filter.
+    this.take()
   }
 
   private dropped(): number {
