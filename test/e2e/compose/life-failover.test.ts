@@ -9,7 +9,10 @@ import type { LabHost } from '../../lab/lab-host.js'
 import { hostnames, printLogs, running } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { shopImages, skipWithoutApplicationImages } from '../../support/images/application-images.js'
+import { Office } from './life/office.js'
+import { Outsider } from './life/outsider.js'
 import { RoamingCustomer } from './life/roaming-customer.js'
+import { checkRoutes } from './life/route-judge.js'
 import { Servers } from './life/servers.js'
 import { Shop } from './life/shop.js'
 
@@ -20,6 +23,8 @@ describe('the life of a Django shop with x-failover, whose three hosts fail in t
   this.bail(true)
   let servers: Servers
   let shop: Shop
+  let office: Office
+  let outsider: Outsider
   let customer: RoamingCustomer | undefined
   const spared = new Set<LabHost>()
 
@@ -27,6 +32,8 @@ describe('the life of a Django shop with x-failover, whose three hosts fail in t
     skipWithoutApplicationImages(this)
     servers = await Servers.create('ordinary', { hosts: 3 })
     shop = new Shop(servers, 'shop')
+    office = new Office(servers, true)
+    outsider = new Outsider(servers, office, () => [shop.access])
     await servers.start(shopImages)
   })
   afterEach(async function () {
@@ -37,7 +44,7 @@ describe('the life of a Django shop with x-failover, whose three hosts fail in t
   })
   after(async () => {
     await customer?.stop()
-    await servers?.lab.close()
+    await servers?.close()
   })
 
   async function findHost(service: string, asked = servers.first): Promise<LabHost> {
@@ -57,6 +64,7 @@ describe('the life of a Django shop with x-failover, whose three hosts fail in t
       const moments = new Set(copies.map((copy) => copy?.State === 'ok' && `${copy.LastNode} ${copy.LastTime}`))
       assert.ok(moments.size === 1 && Date.parse(copies[0]?.LastTime ?? '') > sinceMs, JSON.stringify(statuses))
       assert.equal(copies[0]?.State, 'ok')
+      assert.equal(statuses.find(({ Name }) => Name === 'office_data')?.Standby?.State, 'ok')
       return true
     }
     await eventually('all volumes are copied as of one moment', areCopied, { timeoutMs: 180_000, everyMs: 1_000 })
@@ -66,13 +74,16 @@ describe('the life of a Django shop with x-failover, whose three hosts fail in t
   it('begins on one host, and says the price and what is missing', async () => {
     shop.writeFiles(shop.serving)
     appendFileSync(join(shop.directory, 'compose.yml'), 'x-failover: true\n')
-    const { code, stdout, stderr } = await shop.deploy()
+    // The office has been open once, and no failover may bring that back.
+    const deployOffice = office.deploy({ isOpen: true }).then(() => office.deploy())
+    const [{ code, stdout, stderr }] = await Promise.all([shop.deploy(), deployOffice])
     assert.equal(code, 0, stdout + stderr)
     assert.match(stdout, /standby copy of shop_pgdata, shop_queue(,| and) shop_uploads/)
     assert.match(stdout, /loses the writes since the last copy/)
     assert.match(stdout, /stops without a quorum/)
     assert.match(stdout, /needs three managers, and the swarm has 1/)
     await servers.trustRoot()
+    await outsider.check()
   })
 
   it('gets its copies from two more managers, and restarts nothing', async () => {
@@ -87,6 +98,7 @@ describe('the life of a Django shop with x-failover, whose three hosts fail in t
     await customer.waitForOrder()
     await waitForCopy()
     assert.deepEqual(await listTasks(), before)
+    await outsider.check()
   })
 
   for (const turn of ['first', 'second', 'third'])
@@ -111,14 +123,20 @@ describe('the life of a Django shop with x-failover, whose three hosts fail in t
       await writer.checkOrders(victim === home ? { fromMs: copiedMs, untilMs: cutMs } : undefined)
       const moves = (await eventually('the managers answer', listMoves)).filter(({ ID }) => !earlier.includes(ID))
       assert.deepEqual(
-        moves.map(({ Volumes }) => Volumes),
+        moves.map(({ Volumes }) => Volumes).filter((volumes) => !volumes.includes('office_data')),
         victim === home ? [shop.volumes.map((key) => `shop_${key}`)] : [],
       )
       await writer.waitForConfirmation()
+      await checkRoutes(
+        servers,
+        outsider.access.routes,
+        servers.hosts.filter((host) => host !== victim),
+      )
 
       await servers.boot(victim)
       await allWell(witness, 120_000)
       await writer.waitForOrder()
       await writer.checkOrders()
+      await outsider.check()
     })
 })

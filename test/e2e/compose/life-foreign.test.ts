@@ -7,6 +7,7 @@ import { eventually } from '../../support/eventually.js'
 import { skipWithoutApplicationImages } from '../../support/images/application-images.js'
 import { minifluxImages, minifluxTags } from '../../support/images/miniflux-images.js'
 import { assertExit } from './life/judge.js'
+import { Outsider } from './life/outsider.js'
 import { Reader } from './life/reader.js'
 import { Servers } from './life/servers.js'
 
@@ -19,12 +20,14 @@ describe('the life of Miniflux', function () {
   this.bail(true)
   let servers: Servers
   let reader: Reader
+  let outsider: Outsider
 
   before(async function () {
     skipWithoutApplicationImages(this, `miniflux-${newer}`)
     servers = await Servers.create('ordinary')
     await servers.start(minifluxImages)
     reader = new Reader(servers)
+    outsider = new Outsider(servers, undefined, () => [{ ports: [{ port: 8080 }], routes: [] }])
   })
   afterEach(async function () {
     if (this.currentTest?.state !== 'failed') return
@@ -32,7 +35,7 @@ describe('the life of Miniflux', function () {
     await servers.laptop.trySkep('stack', 'ps', '--no-trunc', 'reader')
     console.log(servers.laptop.transcript.join('\n'))
   })
-  after(() => servers?.lab.close())
+  after(() => servers?.close())
 
   function waitUntilLate(): Promise<SwarmTask> {
     const isLate = ({ Status, Skep }: SwarmTask): boolean =>
@@ -45,6 +48,7 @@ describe('the life of Miniflux', function () {
   it('begins with a Compose file that knows nothing of skep', async () => {
     assertExit(await reader.deploy(older), 0)
     await reader.checkRows()
+    await outsider.check()
   })
 
   it('is upgraded by one start, whose migration outlasts the health check', async () => {
@@ -64,6 +68,7 @@ describe('the life of Miniflux', function () {
     assert.notEqual(await reader.readVersion(), version)
     assert.ok((await reader.readSchemaVersion()) > schema, 'the database was not migrated')
     await reader.checkRows()
+    await outsider.check()
   })
 
   it('is a problem while it starts slowly after a crash, and comes back without another start', async () => {
@@ -81,6 +86,7 @@ describe('the life of Miniflux', function () {
     await eventually('the same task is ready', async () => (await listRunning())[0]?.ID === late.ID, patiently)
     await allWell(first, 90_000)
     await reader.checkRows()
+    await outsider.check()
   })
 
   it('has all rows after a power cut', async () => {
@@ -89,5 +95,6 @@ describe('the life of Miniflux', function () {
     await reader.checkRows()
     await allWell(servers.first, 90_000)
     assert.match((await reader.deploy(newer)).stdout, /^Nothing has changed\.$/m)
+    await outsider.check()
   })
 })

@@ -6,14 +6,15 @@ import { checkRows, checkUploads, checkVersions } from './life/judge.js'
 import { defineRow } from './life/row.js'
 import { checkRouteState, checkStatus } from './life/status-judge.js'
 
-/** In its order, versions are deployed before and after the drain and the power cut. */
+/** In its order, versions are deployed before and after the drain and the power cut, and the firewall is on before its reload. */
 const fixedSeed = '195469'
 
 /**
  * examples/shop and examples/wordpress live through a row of steps, each under a visitor and a writer. Their owner runs
  * `skep deploy` on a laptop whose files no host can see. After each step, every process must report the right version, every
  * acknowledged row and upload must be there, no request may have failed unless the step accounts for it, status and doctor
- * must agree, and a scan must find the listed ports. Each commit of the shop is deployed in two ways, which must agree too.
+ * must agree, and an outsider must reach exactly what the files and the firewall admit. Each commit of the shop is deployed in
+ * two ways, which must agree too.
  */
 describe('the life of a Django shop and a WordPress blog', function () {
   const lived = defineRow(this, 'ordinary', { seed: fixedSeed })

@@ -1,12 +1,9 @@
-import { HostFirewall, type Port } from '../../lab/host-firewall.js'
+import { HostFirewall, portsBetweenHosts, sitePorts } from '../../lab/host-firewall.js'
 import type { Lab, LabOptions } from '../../lab/lab.js'
 import { slowDownDisk } from '../../lab/slow-disk.js'
 import { mirrorPort } from '../images/public-images.js'
 import { BusyRegistry } from '../registries/busy-registry.js'
 
-/** The ports that the tutorial asks its reader to open. The optional ones stay closed. */
-const sitePorts: Port[] = ['80/tcp', '443/tcp']
-const portsBetweenHosts: Port[] = ['2377/tcp', '4789/udp', '7946/udp', '51820:51839/udp']
 const diskBytesPerSecond = 10 * 2 ** 20
 
 /** The surroundings of cheap cloud servers: a busy registry, slow disks, and a firewall on each host. */

@@ -5,6 +5,7 @@ import type { Outcome } from '../../../lab/lab-host.js'
 import { repositoryRoot } from '../../../lab/lab-paths.js'
 import type { LabClient } from '../../../support/http/lab-client.js'
 import { copyForAllUsers } from '../../../lab/public-copy.js'
+import type { Access } from './access.js'
 import type { Servers } from './servers.js'
 
 export interface Version {
@@ -49,6 +50,8 @@ export abstract class Application {
   abstract readonly volumes: string[]
   /** The keys of the services to which a request needs a connection. */
   abstract readonly databases: string[]
+  /** What its Compose file opens. */
+  abstract readonly access: Access
   readonly directory: string
   private newest: Version = this.serving
   private openedBrowser: LabClient | undefined

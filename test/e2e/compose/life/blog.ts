@@ -8,6 +8,8 @@ import type { Servers } from './servers.js'
 
 const password = 'correct-horse-battery'
 const overrideFile = 'compose.override.yml'
+/** A feed costs less than half as much as a page of the theme. */
+const feed = '/?feed=rss2&p=1'
 const postsPerPage = 100
 const exampleMegabytes = 64
 
@@ -21,6 +23,7 @@ const form = (fields: Record<string, string>): LabRequest => ({
 export class Blog extends Application {
   readonly volumes = ['db', 'html']
   readonly databases = ['db']
+  readonly access = { ports: [{ port: 8080 }], routes: [{ url: `https://blog.localhost${feed}` }] }
   private nonce = ''
 
   constructor(servers: Servers) {
@@ -59,9 +62,8 @@ export class Blog extends Application {
     await page.locator('a.row-title', { hasText: 'write' }).first().waitFor()
   }
 
-  /** A feed costs less than half as much as a page of the theme. */
   async visit(): Promise<void> {
-    await this.browser.expect(200, '/?feed=rss2&p=1')
+    await this.browser.expect(200, feed)
   }
 
   async addRow(title: string): Promise<void> {

@@ -1,8 +1,10 @@
 import { must } from '#base/assert.js'
+import type { PublishedPort } from './access.js'
 import type { Application } from './application.js'
 import { Blog } from './blog.js'
 import { checkRequests, checkRows, checkUploads, checkVersions } from './judge.js'
-import { PortJudge } from './port-judge.js'
+import { Office } from './office.js'
+import { Outsider } from './outsider.js'
 import type { Servers } from './servers.js'
 import { Shop } from './shop.js'
 import { checkDoctor, checkStatus } from './status-judge.js'
@@ -16,7 +18,10 @@ export class Life {
   readonly pushed: Shop
   readonly blog: Blog
   readonly ways: Ways
-  readonly ports: PortJudge
+  readonly office: Office
+  readonly outsider: Outsider
+  /** Those of the step `private-ports`. */
+  privatePorts: readonly PublishedPort[] = []
   private readonly traffic = new Map<Application, Traffic>()
 
   /** A short life has only the shop, which is deployed by the command. */
@@ -27,7 +32,11 @@ export class Life {
     this.shop = new Shop(servers, 'shop')
     this.pushed = new Shop(servers, 'pushed')
     this.ways = new Ways(servers, this.shop, isShort ? undefined : this.pushed)
-    this.ports = new PortJudge(servers)
+    this.office = new Office(servers)
+    this.outsider = new Outsider(servers, this.office, () => [
+      ...this.applications.map(({ access }) => access),
+      { ports: this.privatePorts, routes: [] },
+    ])
     this.blog = new Blog(servers)
   }
 
@@ -68,7 +77,7 @@ export class Life {
       await this.ways.checkCommits(await checkStatus(this.servers, this.applications))
       await checkDoctor(this.servers, this.applications)
       this.servers.checkProjectsAreHidden()
-      await this.ports.check()
+      await this.outsider.check()
     })
   }
 

@@ -17,16 +17,24 @@ export const networkSteps = {
   maintenance: showMaintenancePage,
   'large-files': transferLargeFiles,
   'vpn-outage': awaitReturnAfter(interruptVpn),
+  'going-back': goBackToOpenVersion,
+  'firewall-reload': ({ servers }) => servers.firewall.reload(servers.hosts),
+  // A life without this step has its firewall from the first boot.
+  'firewall-on': ({ servers }) => servers.firewall.switchOn(servers.hosts),
 } satisfies Record<string, (life: Life) => Promise<void>>
 
 /** One more stack, which stays for the later steps. Its ports admit the client outside, only the VPN, and one address. */
-async function publishPrivately({ servers }: Life): Promise<void> {
+async function publishPrivately(life: Life): Promise<void> {
+  const { servers } = life
   const { first, lab } = servers
-  const ports = [
-    { published: 6380, target: 6379, allow: [`${lab.outside.ipv4}/32`, `${lab.outside.ipv6}/128`] },
-    { published: 6381, target: 6379, allow: [vpnSubnet, 'fd7a:115c:a1e0::/48'] },
-    `${withPort(first.address, 6382)}:6379`,
+  life.privatePorts = [
+    { port: 6380, allow: [`${lab.outside.ipv4}/32`, `${lab.outside.ipv6}/128`] },
+    { port: 6381, allow: [vpnSubnet, 'fd7a:115c:a1e0::/48'] },
+    { port: 6382, address: first.address },
   ]
+  const ports = life.privatePorts.map(({ port, address, allow }) =>
+    address === undefined ? { published: port, target: 6379, allow } : `${withPort(address, port)}:6379`,
+  )
   const cache = { image: 'redis:8', stop_signal: 'KILL', ports, deploy: { update_config: { monitor: '1ms' } } }
   const file = join(servers.laptop.projects, 'tools.yml')
   writeFileSync(file, JSON.stringify({ services: { cache } }))
@@ -37,6 +45,16 @@ async function publishPrivately({ servers }: Life): Promise<void> {
     return true
   }
   await eventually('the client outside reaches the ports that admit it', opens)
+}
+
+/** A deployment opens the office, and the next one closes it. Neither a rollback nor a restore may open it again. */
+async function goBackToOpenVersion({ office, outsider }: Life): Promise<void> {
+  await office.deploy({ isOpen: true })
+  await outsider.check()
+  const whileOpen = await office.deploy()
+  await office.goBack('stack', 'rollback', '--detach=false', office.name)
+  await outsider.check()
+  await office.goBack('restore', office.name, '--at', whileOpen, '--yes')
 }
 
 /** The visitor gets the page on every host, and the other sites go on. */
@@ -73,11 +91,11 @@ async function transferLargeFiles({ servers, shop }: Life): Promise<void> {
 
 /** The manager loses its VPN, and with it the other host, whose ports must not count as closed. */
 async function interruptVpn(life: Life): Promise<void> {
-  const { servers, ports } = life
+  const { servers, outsider } = life
   const { first, lab } = servers
   await servers.addSecondHost()
   lab.vpn.down(first)
-  const { Hosts } = await ports.fetchReport()
+  const { Hosts } = await outsider.ports.fetchReport()
   assert.deepEqual(
     Hosts.map(({ Hostname, Unknown }) => [Hostname, Unknown !== undefined]),
     [

@@ -3,12 +3,15 @@ import { must } from '#base/assert.js'
 import { familyOf } from '#base/ip-family.js'
 import { acceptsConnection } from '#engine/kernel/tcp-sockets.js'
 import type { OpenPort, OpenPortsReport } from '#model/monitoring/open-ports.js'
-import { admitsClient, isLoopback, isOpenAt } from '#model/networks/port-access.js'
+import { admitsClient, isOpenAt } from '#model/networks/port-access.js'
 import { systemClock } from '#sys/system-clock.js'
+import { isInPorts, isInSubnet, portsBetweenHosts, type Port } from '../../../lab/host-firewall.js'
 import type { LabHost } from '../../../lab/lab-host.js'
 import { allPorts, scanTcp, scanUdp, type ScanPath } from '../../../lab/port-scan.js'
-import { vpnInterface } from '../../../lab/vpn.js'
+import { vpnInterface, vpnPort } from '../../../lab/vpn.js'
 import { eventually } from '../../../support/eventually.js'
+import { labApiPort } from '../../../support/hosts/lab-users.js'
+import type { Access, PublishedPort } from './access.js'
 import type { Servers } from './servers.js'
 
 /** How a client gets to one address of a host. A `neighbour` sends to another interface's address, as nobody should. */
@@ -17,11 +20,17 @@ interface View extends ScanPath {
   side: 'public' | 'vpn' | 'neighbour'
 }
 
+type Protocol = 'tcp' | 'udp'
+
+/** The manual's ports between hosts, and the VPN's. Where the firewall admits them, they may be open without a file. */
+const hostsOwnPorts: readonly Port[] = [...portsBetweenHosts, '7946/tcp', `${vpnPort}/udp`]
+
 const sorted = (ports: Iterable<number>): number[] => [...new Set(ports)].sort((a, b) => a - b)
 const describeView = ({ host, source, target }: View): string => `${host.name} at ${target}, seen from ${source}`
 
 /**
- * Scans every address of every host from outside, and compares what answers with `doctor --ports`.
+ * Scans every address of every host from outside. What answers must be what the files and the firewall both admit.
+ * `doctor --ports` must agree, but for the ports that the firewall closes.
  *
  * All TCP ports of one address cost more than a second of CPU time, and three times that through the VPN. So each check
  * asks one public address for all, in turn, and the others for every number that the host's sockets or rules mention.
@@ -30,7 +39,10 @@ const describeView = ({ host, source, target }: View): string => `${host.name} a
 export class PortJudge {
   private checks = 0
 
-  constructor(private readonly servers: Servers) {}
+  constructor(
+    private readonly servers: Servers,
+    private readonly readAccess: () => Access,
+  ) {}
 
   async fetchReport(): Promise<OpenPortsReport> {
     const { code, stdout, stderr } = await this.servers.first.trySkep('doctor', '--ports', '--format', 'json')
@@ -47,16 +59,22 @@ export class PortJudge {
     // With a VPN, the thorough check at the end takes all the time that there is.
     const inTurn = this.servers.lab.network === 'vpn' ? [] : views.filter(({ side }) => side === 'public')
     const chosen = inTurn[this.checks++ % inTurn.length]
+    const published = this.readAccess().ports
     for (const host of hosts) {
       const ports = portsOf(listed, host)
-      await checkDatabase(host, ports)
-      const likely = sorted([...(await listMentionedPorts(host)), ...ports.map(({ Port }) => Port)])
+      for (const { address, port } of published)
+        if (address === '127.0.0.1')
+          await eventually(`port ${port} answers on the loopback of ${host.name}`, () =>
+            acceptsConnection(systemClock, host.netns, address, port),
+          )
+      const known = [...ports.map(({ Port }) => Port), ...published.map(({ port }) => port)]
+      const likely = sorted([...(await listMentionedPorts(host)), ...known])
       const scans = views
         .filter((view) => view.host === host)
-        .map(async (view) => {
+        .flatMap((view) => {
           const asksAll = view === chosen || (isThorough && view.side !== 'neighbour')
-          await this.checkTcp(view, ports, asksAll ? allPorts : likely)
-          if (view.side !== 'neighbour') await this.checkUdp(view, ports, likely)
+          const tcp = this.checkTcp(view, ports, asksAll ? allPorts : likely)
+          return view.side === 'neighbour' ? [tcp] : [tcp, this.checkUdp(view, ports, likely)]
         })
       // No scan may outlive a failure.
       for (const scan of await Promise.allSettled(scans)) if (scan.status === 'rejected') throw scan.reason
@@ -64,9 +82,10 @@ export class PortJudge {
   }
 
   private async checkTcp(view: View, listed: readonly OpenPort[], asked: readonly number[]): Promise<void> {
-    const expected = expectedIn(view, listed, 'tcp')
     const { open, silent } = await scanTcp(view, asked)
-    const unlisted = open.filter((port) => !expected.includes(port))
+    this.checkNothingElse(view, 'tcp', open)
+    const byDoctor = this.keepAdmitted(view, 'tcp', listedFor(view, listed, 'tcp'))
+    const unlisted = open.filter((port) => !byDoctor.includes(port))
     assert.deepEqual(
       unlisted,
       [],
@@ -75,23 +94,53 @@ export class PortJudge {
     if (view.side === 'neighbour') return
     assert.ok(silent.length < 10, `${describeView(view)} has not answered on ${silent.length} ports`)
     // A task may have started whose program does not listen yet.
-    const missing = expected.filter((port) => !open.includes(port))
+    const missing = sorted([...this.listExpected(view, 'tcp'), ...byDoctor]).filter((port) => !open.includes(port))
     const areOpen = async (): Promise<true> => {
       assert.deepEqual((await scanTcp(view, missing)).open, missing)
       return true
     }
-    await eventually(`${describeView(view)} has the listed TCP ports ${missing.join()}`, areOpen)
+    await eventually(`${describeView(view)} has the TCP ports ${missing.join()}`, areOpen)
   }
 
-  /** skepd has some UDP sockets only for a moment, so a difference must last. */
+  /** skepd has some UDP sockets only for a moment, and a refusal can get lost. So a difference must last. */
   private async checkUdp(view: View, listed: readonly OpenPort[], likely: readonly number[]): Promise<void> {
     let attempts = 0
     const agrees = async (): Promise<true> => {
-      const expected = expectedIn(view, attempts++ === 0 ? listed : portsOf(await this.fetchReport(), view.host), 'udp')
-      assert.deepEqual(await scanUdp(view, sorted([...likely, ...expected])), expected)
+      const newest = attempts++ === 0 ? listed : portsOf(await this.fetchReport(), view.host)
+      const byDoctor = this.keepAdmitted(view, 'udp', listedFor(view, newest, 'udp'))
+      const open = await scanUdp(view, sorted([...likely, ...byDoctor]))
+      this.checkNothingElse(view, 'udp', open)
+      assert.deepEqual(open, sorted([...this.listExpected(view, 'udp'), ...byDoctor]))
+      assert.deepEqual(open, byDoctor)
       return true
     }
-    await eventually(`${describeView(view)} has the listed UDP ports`, agrees, { everyMs: 1_000 })
+    await eventually(`${describeView(view)} has the right UDP ports`, agrees, { everyMs: 1_000 })
+  }
+
+  private checkNothingElse(view: View, protocol: Protocol, open: readonly number[]): void {
+    const ofHost = open.filter((port) => hostsOwnPorts.some((ports) => isInPorts(ports, { protocol, port })))
+    const allowed = [...this.listExpected(view, protocol), ...this.keepAdmitted(view, protocol, ofHost)]
+    const others = open.filter((port) => !allowed.includes(port))
+    const names = others.map((port) => `${port}/${protocol}`).join()
+    assert.deepEqual(others, [], `${describeView(view)} has open ports that the files or the firewall close: ${names}`)
+  }
+
+  /** The ports that must be open, by the test's own knowledge. */
+  private listExpected(view: View, protocol: Protocol): number[] {
+    const { ports, routes } = this.readAccess()
+    const published = ports.filter((one) => (one.protocol ?? 'tcp') === protocol && isPublishedTo(view, one))
+    // The API listens in the IP family of the swarm.
+    const hasApi = this.servers.isManager(view.host) && familyOf(view.target) === familyOf(view.host.address)
+    const served = [...(routes.length > 0 ? [80, 443] : []), ...(hasApi ? [labApiPort] : [])]
+    return this.keepAdmitted(view, protocol, [
+      ...published.map(({ port }) => port),
+      ...(protocol === 'tcp' ? served : []),
+    ])
+  }
+
+  private keepAdmitted({ host, source, side }: View, protocol: Protocol, ports: readonly number[]): number[] {
+    const device = side === 'vpn' ? vpnInterface : 'eth0'
+    return ports.filter((port) => this.servers.firewall.admits(host, { protocol, port, source, device }))
   }
 
   /** The addresses come from the host's kernel. A host behind NAT is scanned from its own network. */
@@ -128,7 +177,7 @@ function portsOf({ Hosts }: OpenPortsReport, { name }: LabHost): OpenPort[] {
   return Ports
 }
 
-function expectedIn({ source, target, side }: View, listed: readonly OpenPort[], protocol: string): number[] {
+function listedFor({ source, target, side }: View, listed: readonly OpenPort[], protocol: string): number[] {
   const isReached = ({ Address: address, Allow: allowedSubnets = [], Kind, HasNoTask }: OpenPort): boolean => {
     const access = { address, allowedSubnets }
     // A service's port with an address answers only on the interface that has the address.
@@ -138,16 +187,10 @@ function expectedIn({ source, target, side }: View, listed: readonly OpenPort[],
   return sorted(listed.filter((port) => port.Protocol === protocol && isReached(port)).map(({ Port }) => Port))
 }
 
-/** Whatever doctor and the scan agree on, the shop's database is only on each host's loopback, and answers there. */
-async function checkDatabase(host: LabHost, listed: readonly OpenPort[]): Promise<void> {
-  const ofDatabase = listed.filter(({ Port }) => Port === 5432)
-  assert.deepEqual(
-    ofDatabase.map(({ Name, Address }) => [Name, isLoopback(Address)]),
-    [['shop_db', true]],
-  )
-  await eventually(`the database answers on ${host.name}`, () =>
-    acceptsConnection(systemClock, host.netns, '127.0.0.1', 5432),
-  )
+function isPublishedTo({ source, target, side }: View, { address, allow }: PublishedPort): boolean {
+  // A port with an address answers only on the interface that has the address.
+  if (address !== undefined && (address !== target || side === 'neighbour')) return false
+  return allow?.some((subnet) => isInSubnet(subnet, source)) ?? true
 }
 
 async function listMentionedPorts(host: LabHost): Promise<number[]> {

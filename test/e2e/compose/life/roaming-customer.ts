@@ -5,6 +5,7 @@ import { messageOf } from '#base/errors.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually, stretchByLoad } from '../../../support/eventually.js'
 import type { LabClient } from '../../../support/http/lab-client.js'
+import { marks } from './access.js'
 import type { Servers } from './servers.js'
 import type { Shop } from './shop.js'
 import type { Write } from './traffic.js'
@@ -82,7 +83,7 @@ export class RoamingCustomer {
 
   private async keepOrdering(): Promise<void> {
     for (let count = 1; !this.isStopped; count++) {
-      const [name, beganMs] = [`order${count}.txt`, Date.now()]
+      const [name, beganMs] = [`${marks.row}${count}.txt`, Date.now()]
       try {
         await this.ask(async (browser) => {
           if (!browser.cookies.has('csrftoken')) await browser.expect(200, '/')

@@ -15,6 +15,7 @@ import { skipWithoutGitea } from '../../../support/sources/lab-gitea.js'
 import { ageSteps } from './age-steps.js'
 import { Life } from './life.js'
 import { networkSteps } from './network-steps.js'
+import { checkRoutes } from './route-judge.js'
 import { Servers } from './servers.js'
 import { applicationSteps, deployFirst, steps, type StepName } from './steps.js'
 
@@ -62,7 +63,8 @@ export function defineRow(
     if (canAge) skipWithoutWallClock(this)
     const canBeLost = chosen.includes('total-loss')
     if (canBeLost) backupToolOrSkip(this, 'rclone')
-    servers = await Servers.create(network, { canAge, canBeLost, hasSmallDisk: chosen.includes('late-undo') })
+    const [hasSmallDisk, hasFirewall] = [chosen.includes('late-undo'), !chosen.includes('firewall-on')]
+    servers = await Servers.create(network, { canAge, canBeLost, hasSmallDisk, hasFirewall })
     life = new Life(servers, isShort)
     const images = isShort ? shopImages : applicationImages
     await servers.start(chosen.includes('undo-major-version') ? [...images, upgradingPostgres] : images)
@@ -70,12 +72,13 @@ export function defineRow(
   afterEach(async function () {
     if (this.currentTest?.state !== 'failed') return
     await printLogs(servers.lab, 15)
-    for (const { name } of life.applications) await servers.laptop.trySkep('stack', 'ps', '--no-trunc', name)
+    for (const { name } of [...life.applications, life.office])
+      await servers.laptop.trySkep('stack', 'ps', '--no-trunc', name)
     console.log(`${servers.laptop.transcript.join('\n')}\nTo repeat it: LIFE=${chosen.join()}`)
   })
   after(async () => {
     await life?.stop()
-    await servers?.lab.close()
+    await servers?.close()
   })
   removeClockFilesAfterSuite()
 
@@ -90,14 +93,20 @@ export function defineRow(
       await life.judge()
     })
 
-  it('has only the listed ports open, of all that there are', () => life.ports.check({ isThorough: true }))
+  it('has only the admitted ports open, of all that there are', () => life.outsider.ports.check({ isThorough: true }))
 
-  it('finds a planted rule that opens a port which doctor does not list', async () => {
+  it('finds a planted rule that opens a port which no file publishes', async () => {
     const { first } = servers
     const chain = 'type nat hook prerouting priority -110; iifname "eth0" tcp dport 45432 redirect to 443;'
     await first.runOk('nft', [`table inet planted { chain forgotten { ${chain} }; }`])
-    await assert.rejects(life.ports.check(), { actual: [45_432] })
+    await assert.rejects(life.outsider.ports.check(), { actual: [45_432] })
     await first.runOk('nft', ['delete table inet planted'])
+  })
+
+  it('finds a route that lacks the protection of its file', async () => {
+    const url = life.shop.browser.origin
+    await assert.rejects(checkRoutes(servers, [{ url, login: 'ann:secret' }]), { actual: 200, expected: 401 })
+    await assert.rejects(checkRoutes(servers, [{ url, allow: ['192.0.2.0/24'] }]), { actual: 200, expected: 403 })
   })
 
   return {

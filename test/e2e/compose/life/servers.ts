@@ -4,6 +4,7 @@ import { readdirSync, writeFileSync } from 'node:fs'
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
+import { CableReader } from '../../../lab/cable-reader.js'
 import { allWell, powerCut } from '../../../lab/faults.js'
 import type { LabHost } from '../../../lab/lab-host.js'
 import { Lab, type LabNetwork } from '../../../lab/lab.js'
@@ -16,24 +17,31 @@ import { LabClient } from '../../../support/http/lab-client.js'
 import type { ImageRecipe } from '../../../support/images/busybox-image.js'
 import { mirrorFlags, startMirror } from '../../../support/images/public-images.js'
 import { uploadImage } from '../../../support/registries/upload-image.js'
+import { marks } from './access.js'
+import { Firewall } from './firewall.js'
 import { Laptop } from './laptop.js'
 
 /** Lab hosts share the machine's files. This gives each its own, empty directory in place of the laptop's projects. */
 const hideProjects = `mkdir -p projects
 exec unshare --mount sh -ec 'mount --bind projects ../projects; exec "$@"' sh "$@"`
 
-/** An owner's servers: a first one, and a second one that may join. Both have skep's default settings. */
+/** An owner's servers: a first one, and a second one that may join. Both have skep's default settings, and a firewall. */
 export class Servers {
   first: LabHost
   private second: LabHost
   readonly laptop: Laptop
   /** The hosts that are in the swarm. */
   readonly hosts: LabHost[]
+  private readonly laterManagers = new Set<LabHost>()
   private rootCertificate = ''
   /** Undefined while the hosts have the machine's clock. */
   private day: number | undefined
 
-  private constructor(readonly lab: Lab) {
+  private constructor(
+    readonly lab: Lab,
+    readonly firewall: Firewall,
+    readonly cable: CableReader,
+  ) {
     this.first = lab.host(1)
     this.second = lab.host(2)
     this.hosts = [this.first]
@@ -42,16 +50,15 @@ export class Servers {
 
   static async create(
     network: LabNetwork,
-    { canAge = false, canBeLost = false, hasSmallDisk = false, hosts = 2 } = {},
+    { canAge = false, canBeLost = false, hasSmallDisk = false, hasFirewall = true, hosts = 2 } = {},
   ): Promise<Servers> {
-    const servers = new Servers(
-      await Lab.create({
-        hosts: canBeLost ? 4 : hosts,
-        network,
-        ...(hasSmallDisk && { disks: [{ fileSystem: 'ext4', bytes: 6 * 2 ** 30 }] }),
-        daemon: ['sh', '-c', hideProjects, 'sh', ...rebootingDaemon],
-      }),
-    )
+    const lab = await Lab.create({
+      hosts: canBeLost ? 4 : hosts,
+      network,
+      ...(hasSmallDisk && { disks: [{ fileSystem: 'ext4', bytes: 6 * 2 ** 30 }] }),
+      daemon: ['sh', '-c', hideProjects, 'sh', ...rebootingDaemon],
+    })
+    const servers = new Servers(lab, new Firewall(lab, hasFirewall), await CableReader.start(lab, Object.values(marks)))
     if (canAge) servers.passDays(0)
     return servers
   }
@@ -64,6 +71,11 @@ export class Servers {
     await this.boot(this.first)
     await this.first.skep('swarm', 'init', ...(this.lab.network === 'vpn' ? ['--advertise-addr', vpnInterface] : []))
     await this.laptop.connect(this.first)
+  }
+
+  close(): Promise<void> {
+    this.cable[Symbol.dispose]()
+    return this.lab.close()
   }
 
   async addSecondHost(): Promise<void> {
@@ -80,10 +92,15 @@ export class Servers {
     await this.boot(host)
     await joinSwarm(host, this.first, 'manager')
     this.hosts.push(host)
+    this.laterManagers.add(host)
     await allWell(this.first)
   }
 
-  /** Destroys the hosts with their disks. The new first host has a daemon, and nothing else. */
+  isManager(host: LabHost): boolean {
+    return host === this.first || this.laterManagers.has(host)
+  }
+
+  /** Destroys the hosts with their disks. The new first host has a firewall and a daemon, and nothing else. */
   async replaceAllHosts(): Promise<void> {
     await Promise.all(this.hosts.map((host) => powerCut(this.lab, host)))
     for (const { dataRoot } of this.hosts)
@@ -124,14 +141,14 @@ export class Servers {
     await Promise.all(this.hosts.map((host) => this.boot(host)))
   }
 
-  /** A visitor's browser. The site's name points at the first host. */
-  openBrowser(origin: string): LabClient {
-    return new LabClient(this.lab.outside, origin, { address: this.first.publicAddress, ...this.trust })
+  /** A visitor's browser. By default, the site's name points at the first host. */
+  openBrowser(origin: string, client = this.lab.outside, address = this.first.publicAddress): LabClient {
+    return new LabClient(client, origin, { address, ...this.trust })
   }
 
   /** The owner's browser, which reaches each host at its address in the swarm. */
   openBrowserAt(host: LabHost, origin: string): LabClient {
-    return new LabClient(this.laptop.machine, origin, { address: host.address, ...this.trust })
+    return this.openBrowser(origin, this.laptop.machine, host.address)
   }
 
   /** The swarm has its certificate authority once it has a route. */
@@ -153,6 +170,7 @@ export class Servers {
 
   async boot(host: LabHost): Promise<void> {
     writeFileSync(join(host.folder, 'boot_id'), `${randomUUID()}\n`)
+    await this.firewall.load(host)
     await host.startDaemon(mirrorFlags(this.lab))
   }
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { parseDocument } from 'yaml'
 import { eventually } from '../../../support/eventually.js'
 import type { LabClient } from '../../../support/http/lab-client.js'
+import type { Access } from './access.js'
 import { Application, type Upload, type Version } from './application.js'
 import type { Servers } from './servers.js'
 
@@ -50,9 +51,12 @@ export class Shop extends Application {
   batchSize = 0
   readonly volumes = ['pgdata', 'queue', 'uploads']
   readonly databases = ['db', 'redis']
+  readonly access: Access
 
   constructor(servers: Servers, name: 'shop' | 'pushed' | 'trial') {
     super(servers, name, 'shop')
+    const ports = name === 'shop' ? [{ port: 8000 }, { port: 5432, address: '127.0.0.1' }] : []
+    this.access = { ports, routes: [{ url: `https://${name}.localhost` }] }
   }
 
   writeFiles(version: Version): void {

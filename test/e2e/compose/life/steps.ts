@@ -46,7 +46,11 @@ export type StepName = keyof typeof steps
 /** The step before all others. */
 export async function deployFirst(life: Life): Promise<void> {
   const { servers, blog } = life
-  const outcomes = await Promise.all([life.ways.start(), life.isShort ? [] : blog.deploy()])
+  const outcomes = await Promise.all([
+    life.ways.start(),
+    life.isShort ? [] : blog.deploy(),
+    life.office.deploy().then(() => []),
+  ])
   for (const outcome of outcomes.flat()) assertExit(outcome, 0)
   assert.ok(!existsSync(join(blog.directory, 'db')), 'the database is on the laptop')
   await servers.trustRoot()

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
-import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { joinAddress } from '#node/addresses.js'
 import { launchBrowser } from '../../../support/dashboard/dashboard.js'
@@ -34,7 +34,7 @@ export async function loseEverything(life: Life): Promise<void> {
   const certificates = listCertificates(life)
   const lostNames = servers.hosts.map(({ name }) => name)
   // The step `private-ports` binds a port to an address that is lost with its host.
-  const hasTools = existsSync(join(laptop.projects, 'tools.yml'))
+  const hasTools = life.privatePorts.length > 0
   const lostPorts = hasTools ? [`${joinAddress(servers.first.address, 6382)}/tcp`] : []
   const projects = destroyProjects(laptop.projects)
   await servers.replaceAllHosts()

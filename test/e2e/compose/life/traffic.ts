@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { messageOf } from '#base/errors.js'
 import type { WallClock } from '../../../lab/wall-clock.js'
 import { eventually } from '../../../support/eventually.js'
+import { marks } from './access.js'
 import type { Application, Upload } from './application.js'
 
 export interface Pace {
@@ -94,7 +95,7 @@ export class Traffic {
   private async write(): Promise<void> {
     const { application, clock } = this
     const isUpload = ++this.attempts % 3 === 1
-    const name = `write${this.attempts}${isUpload ? '.txt' : ''}`
+    const name = `${marks.row}${this.attempts}${isUpload ? '.txt' : ''}`
     const beganMs = clock.nowMs()
     const upload = isUpload && (await application.addUpload(name, randomBytes(4_000).toString('hex')))
     if (!isUpload) await application.addRow(name)
