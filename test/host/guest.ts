@@ -12,6 +12,9 @@ export const diskFolder = process.env['SKEP_HOST_DISK'] ?? join(import.meta.dirn
 /** An address outside of the guests, which answers "outside" on port 80. */
 export const outside = '10.0.2.100'
 
+const webPorts = [8080, 8081, 8082, 8083] as const
+export type WebPort = (typeof webPorts)[number]
+
 /** The settings that differ between the architectures. `scripts` is the directory with the architecture's disk.sh. */
 const machines = {
   amd64: {
@@ -105,9 +108,9 @@ export class Guest {
     return 2240 + this.number
   }
 
-  /** Port 8080 of the guest as a client outside of it reaches it. */
-  get webPort(): number {
-    return 2280 + this.number
+  /** One of the guest's `webPorts` as a client outside of it reaches it. */
+  forwardedPort(port: WebPort): number {
+    return 2280 + 10 * webPorts.indexOf(port) + this.number
   }
 
   /** Starts the machine as it was after its first start, which takes seconds instead of minutes. */
@@ -250,7 +253,8 @@ export class Guest {
       // Turn off features that cost an emulated processor much time.
       ...['mitigations=off', 'nokaslr', 'no5lvl', 'nowatchdog', 'tsc=reliable', 'init_on_alloc=0', 'cryptomgr.notests'],
     ]
-    const ports = [`${this.sshPort}-:22`, `${this.httpsPort}-:443`, `${this.webPort}-:8080`].map(
+    const ofWeb = webPorts.map((port) => `${this.forwardedPort(port)}-:${port}`)
+    const ports = [`${this.sshPort}-:22`, `${this.httpsPort}-:443`, ...ofWeb].map(
       (pair) => `hostfwd=tcp:127.0.0.1:${pair}`,
     )
     const network = ['user', 'id=net', 'restrict=on', ...ports, `guestfwd=tcp:${outside}:80-cmd:echo outside`]

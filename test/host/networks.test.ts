@@ -20,7 +20,7 @@ describe('two hosts', function () {
   it('learn from "skep doctor" of a firewall between them and of a wrong clock', async () => {
     await second.output('date -s "+1 hour"')
     const input = 'add table inet block; add chain inet block input { type filter hook input priority 0; }'
-    await second.output(`nft '${input}; add rule inet block input udp dport { 4789, 7946 } drop'`)
+    await second.output(`nft '${input}; add rule inet block input udp dport { 4789, 7946, 51820-51839 } drop'`)
     const found = await waitFor('skep doctor finds the firewall between the hosts', async () => {
       const { stdout } = await first.run('skep doctor')
       return stdout.includes('192.168.77.2 is not reachable from skep1') && stdout

@@ -11,7 +11,7 @@ describe('an HTTPS route under systemd', function () {
     await waitForRoute(second, first)
     assert.match(await first.output('grep ^wireguard /proc/modules'), /^wireguard /)
     await second.output(
-      'ufw allow ssh && ufw allow 443,2377/tcp && ufw allow 4789,7946,51820/udp && ufw --force enable',
+      'ufw allow ssh && ufw allow 443,2377/tcp && ufw allow 4789,7946,51820:51839/udp && ufw --force enable',
     )
     await waitForRoute(second, first)
   })

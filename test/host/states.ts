@@ -44,6 +44,19 @@ const makers = {
   },
 
   /**
+   * It is also a swarm of one node. The container `web` has port 8080, the container `spare` 8082, and the service `site`
+   * 8081 and 8083. All answer "hello".
+   */
+  async published(): Promise<void> {
+    await restore('running')
+    await first.skep('run', '-d', '--name=spare', '--restart=always', '-p=8082:80', 'busybox', 'sh', '-c', serve)
+    await first.skep('swarm', 'init', '--advertise-addr=eth0', '--dispatcher-heartbeat=1m')
+    await createService('site', ['-p=8081:80', '-p=8083:80'], serve)
+    await waitForTask(first, 'site')
+    await first.save('published')
+  },
+
+  /**
    * The first guest is a manager and the second a worker. Each has a task of the service `web`, which answers with its
    * host's name: on the network `wide`, at port 8080, and at https://web.localhost.
    */
