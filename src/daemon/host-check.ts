@@ -5,7 +5,6 @@ import { must } from '#base/assert.js'
 import { messageOf, StatusError } from '#base/errors.js'
 import { hostPrograms, installAdvice } from '#model/hosts/host-programs.js'
 import { describeOldVersion, findOldVersion, isUsableVersion, type OldVersion } from '#model/hosts/host-versions.js'
-import { cannotEncryptWarning } from '#model/networks/encrypted-option.js'
 import { exec } from '#sys/exec.js'
 import { isInChroot } from '#engine/kernel/chroot.js'
 import { isInUserNamespace } from '#engine/kernel/own-users.js'
@@ -49,6 +48,8 @@ export interface HostTools {
   appArmor: AppArmor
   /** Missing parts of optional features, and how to install them. */
   warnings: string[]
+  /** Why the host cannot make tunnels to others, with the remedy. */
+  encryptionProblem?: string | undefined
 }
 
 export interface HostCheckOptions {
@@ -135,7 +136,7 @@ export async function findTools(options: HostCheckOptions): Promise<{ missing: H
   const warnings = [
     ...absent,
     ...old,
-    ...(problem === undefined ? [] : [`${cannotEncryptWarning}: ${problem}`]),
+    ...(problem === undefined ? [] : [`Encrypted overlay networks cannot be used with other hosts: ${problem}`]),
     ...(appArmor.problem === undefined ? [] : [`AppArmor does not confine containers: ${appArmor.problem}`]),
     ...((await selinuxEnforces())
       ? ['SELinux does not confine containers: skep gives them no labels, so they run with the label of skepd']
@@ -146,7 +147,10 @@ export async function findTools(options: HostCheckOptions): Promise<{ missing: H
       dataRoot: { path: options.dataRoot, hasFileTypes: hasFileTypes(options.dataRoot) },
     }),
   ]
-  return { missing, tools: { cgroupMode, runtimes, conmon, conmonVersion, appArmor, warnings } }
+  return {
+    missing,
+    tools: { cgroupMode, runtimes, conmon, conmonVersion, appArmor, warnings, encryptionProblem: problem },
+  }
 }
 
 async function selinuxEnforces(): Promise<boolean> {

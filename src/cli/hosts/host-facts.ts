@@ -19,7 +19,7 @@ export interface HostFacts {
   release: string
   /** Debian's name of the CPU, or the kernel's on other systems. */
   architecture: string
-  /** Which of apt-get, perl, ip, ss, systemd and skep it has. */
+  /** Which of apt-get, perl, ip, ss, systemd, wireguard and skep it has. */
   programs: ReadonlySet<string>
   /** By the names in `hostVersions`: the installed version, or else the one that apt would install, if it knows one. */
   versions: ReadonlyMap<string, string>
@@ -56,6 +56,7 @@ echo "release $(. /etc/os-release && echo "$ID $VERSION_ID")"
 echo "architecture $(dpkg --print-architecture || uname -m)"
 for program in apt-get perl ip ss skep; do command -v $program >/dev/null && echo "program $program"; done
 [ -d /run/systemd/system ] && echo "program systemd"
+[ -e /proc/net/if_inet6 ] && { modprobe -nq wireguard || command -v wireguard-go >/dev/null; } && echo "program wireguard"
 ${versionLines.join('\n')}
 # The df of uutils has no -m.
 df -Pk /usr /var | awk 'NR > 1 { printf "free %d\\n", $4 / 1024 }'

@@ -174,6 +174,7 @@ function systemInfo(
       ...(v2 ? ['name=cgroupns'] : []),
     ],
     FirewallBackend: firewallBackend(parts.networks.firewall.others.names),
+    ...(tools.encryptionProblem !== undefined && { Skep: { EncryptionProblem: tools.encryptionProblem } }),
     CDISpecDirs: [...parts.engine.context.cdi.folders],
     DiscoveredDevices: [...cdi.devices.keys()].sort().map((id) => ({ Source: 'cdi', ID: id })),
     Warnings: [

@@ -90,6 +90,8 @@ export interface SystemInfo {
     Size?: number
   }[]
   FirewallBackend?: FirewallInfo
+  /** Only on a host that could not make tunnels to others when its daemon started. */
+  Skep?: { EncryptionProblem: string }
   DiscoveredDevices?: DeviceInfo[]
   Warnings?: string[]
   CDISpecDirs?: string[]

@@ -32,7 +32,7 @@ export function withDefaultEncryption(spec: NetworkSpec): NetworkSpec {
  * In the driver's state of a network that changes over to encryption while it runs. Nodes then take packets both ways.
  * With `accept` they still send plain ones, and with `send` encrypted ones. The leader goes on when all have followed.
  */
-export const changeoverOption = 'skep.encryption-changeover'
+export const changeoverOption = 'encryption-changeover'
 export type Changeover = 'accept' | 'send'
 
 /** The options that nodes go by. Those of the spec are ahead during a changeover. */
@@ -50,6 +50,3 @@ export const usesTunnels = (options: Options): boolean => isEncrypted(options) |
 
 /** How a node says that it has taken this step. */
 export const describeChangeover = (networkId: string, step: Changeover): string => `${networkId} ${step}`
-
-/** The start of a daemon's warning. */
-export const cannotEncryptWarning = 'Encrypted overlay networks cannot be used with other hosts'

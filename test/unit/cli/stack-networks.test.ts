@@ -50,7 +50,6 @@ describe('a network whose settings change', function () {
 
   for (const [settings, shown] of [
     ['internal: true', 'internal: true'],
-    ['driver_opts: {encrypted: ""}', 'encrypted: true'],
     ['driver_opts: {com.docker.network.driver.mtu: 1400}', 'com.docker.network.driver.mtu: 1400'],
     [subnet('10.6.0.0/24'), 'subnet 10.6.0.0/24'],
   ] as const)
@@ -66,6 +65,14 @@ describe('a network whose settings change', function () {
       assert.equal(view().get('stack', 'shop')?.revisions.at(-1)?.outcome, 'completed')
       await deploy(settings, { flags: '--plan' })
     })
+
+  it('is encrypted by default, which the option does not change, and gets encryption in place', async () => {
+    await deploy('')
+    await deploy('driver_opts: {encrypted: ""}', { flags: '--plan' })
+    await run('stack rm shop')
+    await deploy('driver_opts: {encrypted: "false"}')
+    assert.match(await deploy('', { flags: '--plan', code: 2 }), /^network n: encrypted: true\n(?![^]*restarts)/)
+  })
 
   it('passes its subnet on, with a fixed address', async () => {
     const services = `${web}, db: {image: "x:1", networks: {n: {ipv4_address: 10.5.0.9}}}`
@@ -182,8 +189,11 @@ describe('a network whose settings change', function () {
   })
 
   it('needs consent before it is no longer internal or encrypted', async () => {
-    await deploy('internal: true, driver_opts: {encrypted: ""}')
-    assert.match(await deploy('', { flags: '--yes', code: 1 }), /no longer internal[^]*no longer encrypted/)
+    await deploy('internal: true')
+    assert.match(
+      await deploy('driver_opts: {encrypted: "false"}', { flags: '--yes', code: 1 }),
+      /no longer internal[^]*no longer encrypted/,
+    )
     assert.equal(network().spec.internal, true)
   })
 

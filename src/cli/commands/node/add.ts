@@ -87,7 +87,7 @@ export const add = verb({
       await finishNode(context, context.api, target)
       const info = await host.api.system.info()
       notices.add(portsNotice(info))
-      context.stderr.write(encryptionWarning(info).replace(/^WARNING: /, `WARNING: ${target.name}: `))
+      context.stderr.write(encryptionWarning(info))
     }
     await Promise.all(hosts.map((target) => faults.attempt(target.name, () => addHost(target))))
     context.stdout.write([...notices].join(''))

@@ -2,7 +2,6 @@ import { defaults } from '#model/defaults.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
-import { cannotEncryptWarning } from '#model/networks/encrypted-option.js'
 
 /** The ports of a node that keeps off Docker's, such as `2378/tcp, 4790/udp, 7947/udp`. Empty for other nodes. */
 export function listPorts(swarm: SwarmInfo | undefined): string {
@@ -32,10 +31,8 @@ export function portsWarning(info: SystemInfo): string {
   return text
 }
 
-/** The daemon's own line if its host lacks what tunnels need. */
-export function encryptionWarning({ Warnings: warnings }: SystemInfo): string {
-  const line = warnings?.find((one) => one.includes(cannotEncryptWarning))
-  return line === undefined
-    ? ''
-    : `${line}. Until then, this node runs no task of such a network, which is the default.\n`
+/** A line if the host lacks what tunnels need. */
+export function encryptionWarning({ Name: name = 'this host', Skep: extensions }: SystemInfo): string {
+  if (!extensions) return ''
+  return `WARNING: ${name} runs no task of an encrypted network, as they are by default: ${extensions.EncryptionProblem}\n`
 }

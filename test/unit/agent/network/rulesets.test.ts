@@ -153,8 +153,8 @@ describe('load balancing rules', () => {
       [
         'address 10.0.0.3',
         'address fd00::3',
-        'master 02:42:0a:00:00:03',
         'self 02:42:0a:00:00:03',
+        'master 02:42:0a:00:00:03',
         'address 10.0.0.4',
         'master 02:42:0a:00:00:04',
       ],

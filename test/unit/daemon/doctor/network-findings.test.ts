@@ -54,9 +54,9 @@ describe("the doctor's findings for the way from the proxy to tasks", () => {
     const tables = tablesOf(true, ['a', 'b'])
     tables.probePaths = () => [{ kind: 'vxlan', nodeId: 'b', port: 4789, isOpen: async () => false }]
     const remedy = (): string => networkFindings(tables, [])[0]?.Remedy ?? ''
-    assert.match(remedy(), /^Open port 4789\/udp between the hosts\. For a host that .*"--opt encrypted"/)
+    assert.match(remedy(), /^Open port 4789\/udp between the hosts\. A host that .* encrypted/)
     tables.reachOnPath = (kind, nodeId) => (kind === 'wireguard' && nodeId === 'b' ? 'reached' : 'unknown')
-    assert.match(remedy(), /Encrypted networks and routes do reach host-b\./)
+    assert.match(remedy(), /Encrypted networks do reach host-b\./)
     assert.equal(tables.hasWorkingTunnels, true)
   })
 

@@ -87,12 +87,15 @@ describe('the network of the HTTP proxies in the allocator', () => {
     assert.equal(new Set(all.filter(Boolean)).size, 4)
   })
 
-  it('is encrypted if all nodes can encrypt at the first route, and stays so', async () => {
+  it('is plain only beside a plain ingress network and a node that cannot encrypt at the first route', async () => {
     const unable = describedAs({ encryptionProblem: 'no WireGuard' })
     const encrypts = (manager: TestManager) =>
       isEncrypted(must(httpNetworkOf(manager), 'it exists').spec.driver.options)
     await using mixed = await TestManager.lead(2)
     await mixed.setNode('n2', unable)
+    await mixed.store.update((tx) =>
+      tx.create('network', network('mesh', { spec: networkSpec('mesh', { ingress: true }) })),
+    )
     await mixed.create('web', routed())
     assert.equal(encrypts(mixed), false)
     await using able = await TestManager.lead(2)

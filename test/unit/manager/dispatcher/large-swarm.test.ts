@@ -57,16 +57,18 @@ describe('the dispatcher of a large swarm', () => {
     assert.deepEqual([await first(), await second()], [['n200'], ['n015']])
   })
 
-  it('tells of all nodes those that answer published ports or are on encrypted networks', async () => {
+  it('tells of all nodes those that answer published ports, but not those on encrypted networks', async () => {
     const ingress = clusterNetwork('mesh', { ingress: true })
     const secret = clusterNetwork('secret', { driver: { name: 'overlay', options: { encrypted: '' } } })
     for (const network of [ingress, secret]) await create(network)
-    const nodes = [await follow('n100'), await follow('n101'), await follow('n102', false)]
+    const nodes = [await follow('n100'), await follow('n102', false)]
+    const onSecret = await follow('n101')
     await run('t3', 'n100', ingress)
     await run('t4', 'n101', secret)
     for (const heard of nodes) assert.deepEqual([...new Set(await heard())].sort(), ids)
     await fixture.store.update((tx) => tx.create('node', node('new')))
     for (const heard of nodes) assert.deepEqual(await heard(), ['new'])
+    assert.ok(!(await onSecret()).includes('new'))
   })
 
   it("tells only the nodes with a routed task of all other nodes' proxies", async () => {

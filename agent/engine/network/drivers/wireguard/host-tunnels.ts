@@ -2,7 +2,6 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '#base/clock.js'
 import type { HostKernel } from '../../host-kernel.js'
-import type { HeldPort } from '../../ports/port-allocator.js'
 import type { Slot, StoredKey } from './key-store.js'
 import { choosePort, interfaceName, isFree, removeInterface, Tunnel, type OpenTunnel } from './tunnel.js'
 import { removeTunnelSpace, TunnelSpace } from './tunnel-space.js'
@@ -42,7 +41,7 @@ export interface HostTunnelsDeps {
 /** The tunnels of this host. */
 export class HostTunnels implements Tunnels {
   private opened: TunnelSpace | undefined
-  private readonly exposed = new Map<Slot, HeldPort | undefined>()
+  private readonly exposed = new Map<Slot, ReturnType<HostKernel['expose']>>()
 
   constructor(private readonly deps: HostTunnelsDeps) {}
 

@@ -6,16 +6,12 @@ import { findClosedPaths } from '../../../hosts/port-probe.js'
 import { readPorts } from '../../../hosts/ports.js'
 import type { Target } from './survey.js'
 
-/** What release 0.6 says in its warnings. */
-const cannotEncrypt = /Encrypted overlay networks cannot be used[^:]*: (.*)/
-
 /** Adds a fault for two hosts between which no tunnel can begin. One end that accepts its packets is enough. */
 export async function checkTunnels(context: Context, targets: readonly Target[], faults: Faults): Promise<void> {
   if (targets.length < 2) return
-  for (const { name, facts } of targets) {
-    const reason = facts.info?.Warnings?.flatMap((line) => cannotEncrypt.exec(line)?.[1] ?? [])[0]
-    if (reason) warn(context, name, `it cannot encrypt, so it will run no task of a new network: ${reason}`)
-  }
+  const remedy = 'it needs IPv6 in its kernel, and the module wireguard or the package wireguard-go'
+  for (const { name, facts } of targets)
+    if (!facts.programs.has('wireguard')) warn(context, name, `it will run no task of a new network, because ${remedy}`)
   const ends = targets.flatMap(({ name, host, facts, node }) => {
     const ip = facts.info?.Swarm?.NodeAddr || node.Status?.Addr
     const { WireGuard: port } = readPorts(facts, defaults.dataPathPort, undefined)

@@ -61,7 +61,7 @@ describe('the comparison of hosts', () => {
       const [fault] = faultsBetweenHosts([node('home', { message: 'it is not reachable' })], answers, dataPath)
       return `${fault?.level}: ${fault?.message} ${fault?.remedy}`
     }
-    assert.match(judge(true, true), /^problem: Unencrypted .* routes do reach home\. .*"--opt encrypted"/)
+    assert.match(judge(true, true), /^problem: Unencrypted .* networks do reach home\. .* by default/)
     assert.match(judge(true, false), /^warning: Unencrypted /)
     assert.match(judge(false, false), /^problem: Overlay networks do not work(?!.*do reach)/)
   })
