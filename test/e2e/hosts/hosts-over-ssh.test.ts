@@ -252,8 +252,8 @@ describe('bare hosts, managed over ssh', function () {
     )
   })
 
-  it('finds a port open while the kernel uses it for VXLAN', async () => {
-    assert.match(await lab.host(1).runOk('ss', ['-Hlnu']), /:4789 /)
+  it('finds a port open while the tunnels use it', async () => {
+    assert.match(await lab.host(1).runOk('ss', ['-Hlnu']), /:51820 /)
     assert.match(await laptop(0, 'node', 'add', 'ssh://host4'), /Checking the ports between 4 hosts/)
   })
 

@@ -48,7 +48,7 @@ describe('a site that answers inside, behind a closed firewall', function () {
     host = lab.host(1)
     await initSwarm(host)
     admin = await addLabUser(host, 'ada', 'admin')
-    await (await HostFirewall.close(host)).open([`${labApiPort}/tcp`, '80/tcp'])
+    await (await HostFirewall.close(host)).open([`${labApiPort}/tcp`, '80/tcp', '8080/tcp'])
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab, 15)

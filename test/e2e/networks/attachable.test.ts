@@ -220,7 +220,8 @@ describe('attachable networks of a swarm', function () {
       '-c',
       untilTold,
     )
-    await other.docker('exec', 'stubborn', 'touch', '/end')
+    // The container's end may kill the command before the runtime has seen it start.
+    await other.tryDocker('exec', 'stubborn', 'touch', '/end')
     await eventually(
       'it was started again',
       async () =>

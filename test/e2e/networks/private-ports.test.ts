@@ -103,7 +103,7 @@ describe('private ports, while a swarm is upgraded from 0.6.0', function () {
   })
 
   it('are the same to this command', async () => {
-    assert.match(await deploy('8080:80', '--plan'), /^Nothing to do/)
+    assert.match(await deploy('8080:80', '--plan'), /^network default: encrypted: true\nPlan /)
   })
 
   it('can still be added by the earlier command', async () => {

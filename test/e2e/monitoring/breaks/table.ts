@@ -197,12 +197,6 @@ export const breaks: Break[] = [
     alerts: ['firewall-drops. node HOST\\n.*admin'],
   },
   {
-    what: 'a firewall drops VXLAN',
-    lane: tunnels,
-    cause: addFirewall('input', 'udp dport 4789 drop'),
-    alerts: ['port-blocked.*task on HOST .*4789/udp'],
-  },
-  {
     what: 'a firewall drops WireGuard',
     lane: tunnels,
     cause: addFirewall('input', 'udp dport 51820-51839 drop'),
