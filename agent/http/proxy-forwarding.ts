@@ -85,6 +85,9 @@ const forwardingHeaders = [
   'cloudfront-viewer-.*',
   'x-(original-(for|host|proto|ur[il])|rewrite-url|(url-)?scheme|arr-ssl|envoy-external-address)',
   'front-end-https',
+  'x-host',
+  // CGI turns it into HTTP_PROXY, which sends the program's own requests to the visitor's server.
+  'proxy',
 ]
 
 const directRules = [

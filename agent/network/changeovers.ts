@@ -15,6 +15,8 @@ interface ChangeoversDeps {
 }
 
 const [pauseMinMs, pauseMaxMs] = [100, 5_000]
+/** All steps take about a second. */
+const stalledAfterMs = 10_000
 
 /**
  * Tells the managers which steps this node has taken for networks that change over to encryption. A step counts once the
@@ -22,10 +24,18 @@ const [pauseMinMs, pauseMaxMs] = [100, 5_000]
  */
 export class Changeovers implements Disposable {
   steps: string[] = []
+  /** When each network began to change over, by its name. */
+  private beganAtMs = new Map<string, number>()
   private timer: Timer | undefined
   private isClosed = false
 
   constructor(private readonly deps: ChangeoversDeps) {}
+
+  /** The names of the networks that should have changed over by now. */
+  get stalled(): string[] {
+    const nowMs = this.deps.clock.monotonicMs()
+    return [...this.beganAtMs].flatMap(([name, atMs]) => (nowMs - atMs > stalledAfterMs ? name : []))
+  }
 
   /** Call it when the tables are applied. It looks again by itself while a step is open. */
   async update(pauseMs = pauseMinMs): Promise<void> {
@@ -35,6 +45,8 @@ export class Changeovers implements Disposable {
       const step = changeoverOf(presentOptionsOf(table.network))
       return step ? { table, text: describeChangeover(table.network.id, step) } : []
     })
+    const names = asked.map(({ table }) => table.network.spec.name)
+    this.beganAtMs = new Map(names.map((name) => [name, this.beganAtMs.get(name) ?? clock.monotonicMs()]))
     const reached = new Set(asked.length > 0 ? await encryption.listNodesWithHandshake().catch(() => []) : [])
     const isTaken = (table: ClusterNetwork): boolean =>
       tables.troublesOf(table.network.id).length === 0 && this.listOthers(table).every((id) => reached.has(id))

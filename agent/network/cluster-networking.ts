@@ -120,6 +120,7 @@ export class ClusterNetworking implements Disposable {
       announce,
     })
     tables.changeoverSteps = () => this.changeovers.steps
+    tables.stalledChangeovers = () => this.changeovers.stalled
     controller.watch(this.balancer)
     controller.watch(new MainAddresses(log))
     controller.watch(this.ingress)

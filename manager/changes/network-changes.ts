@@ -14,8 +14,9 @@ import {
   encryptedOption,
   isEncrypted,
   leavesEncryptionOpen,
+  presentOptionsOf,
+  sendsEncrypted,
   withDefaultEncryption,
-  withEncryption,
 } from '#model/networks/encrypted-option.js'
 import { listNetworkDifferences } from '#model/networks/network-differences.js'
 import { deepEqual } from '#model/schema/equality.js'
@@ -32,7 +33,7 @@ import { listGivenUp } from '../orchestrator/stopped.js'
 import { checkNetworkAccess } from '../specs/access/objects.js'
 import { shownServiceName } from '../specs/access/shown-names.js'
 import { networkChecks } from '../specs/networks.js'
-import { withChangeover } from '../specs/rules/changeover.js'
+import { withChangeover, withOptOut } from '../specs/rules/changeover.js'
 import { replaceTaskSpecs } from '../specs/rules/replace-task-specs.js'
 import { withNetworkSeal } from '../specs/sealed.js'
 import { withWorked } from '../specs/worked.js'
@@ -220,9 +221,10 @@ function listToRestart(tx: ReadTx, service: Service): Task[] {
 function withEncryptionOf(wanted: NetworkSpec, present: Network): Network {
   const { options } = withDefaultEncryption(wanted).driver
   const value = options[encryptedOption]
-  if (value === undefined || isEncrypted(present.spec.driver.options)) return present
-  if (isEncrypted(options)) return withChangeover(present, value)
-  return leavesEncryptionOpen(present.spec) ? { ...present, spec: withEncryption(present.spec, value) } : present
+  if (value === undefined || sendsEncrypted(presentOptionsOf(present))) return present
+  const isChanging = isEncrypted(present.spec.driver.options)
+  if (isEncrypted(options)) return isChanging ? present : withChangeover(present, value)
+  return isChanging || leavesEncryptionOpen(present.spec) ? withOptOut(present, value) : present
 }
 
 /** A takeover makes a project's network attachable for its other containers, without a word in the file. */

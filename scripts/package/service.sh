@@ -98,7 +98,7 @@ clean_kernel() {
 clean_network() {
   command -v nft >/dev/null && command -v ip >/dev/null || return 0
   # Bridges of users' networks have names as Docker's: the table tells whose they are.
-  devices=$(nft list set inet skep bridges 2>/dev/null | grep -o '"[^"]*"' | tr -d '"' || true)
+  devices=$(nft list set inet skep own-bridges 2>/dev/null | grep -o '"[^"]*"' | tr -d '"' || true)
   devices="$devices $(ip -o link show | awk -F': ' '{ print $2 }' | cut -d@ -f1 | grep -E '^(skep0$|sk-)' || true)"
   forwarded=$(nft list chain inet skep closed 2>/dev/null | grep 'IP forwarding' | grep -o 'ipv[46]' || true)
   for device in $devices; do

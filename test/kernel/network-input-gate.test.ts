@@ -3,9 +3,11 @@ import { execFileSync } from 'node:child_process'
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import { familyOf } from '#base/ip-family.js'
+import { firewallFindings } from '#daemon/doctor/firewall-findings.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import type { NetworkController } from '#engine/network/controller.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
 import { ask } from '#test/e2e/networks/network-support.js'
 import { eventually } from '#test/support/eventually.js'
 import { withFirewalld } from '#test/support/networks/firewalld.js'
@@ -163,6 +165,34 @@ describe("a container's published port behind the host's firewall", function () 
     inShell(host.client, 'ip address add 100.64.0.2/24 dev vpn0; ip link set vpn0 up')
     await untilAsking()
     assert.equal(await host.ask(host.client, '100.64.0.1', 8080), 'server 100.64.0.2')
+  })
+
+  it("stays closed if the uplink is the user's own bridge, and has a network", async () => {
+    shell(`ip link add lan0 up type bridge; ip address flush dev uplink0; ip link set uplink0 master lan0
+      ip address add 192.0.2.1/24 dev lan0; ip address add 2001:db8::1/64 dev lan0
+      ${inNft('meta nfproto ipv6 accept; policy drop')}`)
+    await start()
+    const config = [{ subnet: '192.0.2.0/24', gateway: '192.0.2.1', ipRange: '192.0.2.128/25' }]
+    await networks.createNetwork({
+      name: 'lan',
+      options: { 'com.docker.network.bridge.name': 'lan0' },
+      ipam: { config },
+    })
+    await untilAsking()
+    await assertOpen(6)
+  })
+
+  it('is a problem while output rules drop what the input rules admit', async () => {
+    shell(`${inNft('accept')}\n${both('-A OUTPUT -o lo -j DROP')}`)
+    await start()
+    const findProblem = (): Finding | undefined =>
+      firewallFindings(networks.examineFirewall()).find(({ Level }) => Level === 'problem')
+    assert.equal(findProblem(), undefined)
+    assert.equal(await host.ask(host.client, '192.0.2.1', 8080, silenceMs), undefined)
+    assert.match(findProblem()?.Message ?? '', /do not reach published ports over IPv4/)
+    shell(/"(iptables .*?)"/.exec(findProblem()?.Remedy ?? '')?.[1] ?? 'false')
+    assert.ok(await host.ask(host.client, '192.0.2.1', 8080))
+    assert.equal(findProblem(), undefined)
   })
 
   it('gets the first datagram of a flow, also one that has come in fragments', async () => {

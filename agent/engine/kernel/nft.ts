@@ -176,6 +176,7 @@ export interface NftObject {
   table?: { family: string; name: string }
   chain?: NftChain
   rule?: { family: string; table: string; chain: string; handle: number; comment?: string; expr: unknown[] }
+  counter?: { packets: number }
   set?: NftSet
   map?: NftSet
   [kind: string]: unknown

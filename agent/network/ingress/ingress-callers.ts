@@ -3,6 +3,7 @@ import { groupBy } from '#base/group.js'
 import { parseAddress } from '#engine/kernel/address-bytes.js'
 import type { ElementChange, NftElement } from '#engine/kernel/nft-elements.js'
 import type { Endpoint } from '#engine/network/endpoint.js'
+import { ownBridgesSet } from '#engine/network/firewall/port-guards.js'
 
 /** The parts of an endpoint's network that are needed here. */
 export interface CallerNetwork {
@@ -94,7 +95,7 @@ function elementsOf(
   for (const name of kinds.flatMap((one) => one.network?.ownBridge ?? [])) {
     const key = new Uint8Array(deviceNameBytes)
     key.set(Buffer.from(name))
-    elements.set(`bridges ${name}`, { set: 'bridges', element: { key }, value: '' })
+    elements.set(`bridges ${name}`, { set: ownBridgesSet, element: { key }, value: '' })
   }
   for (const family of [4, 6] as const) {
     const of = (keep: (one: CallerNetwork) => boolean): string[] =>

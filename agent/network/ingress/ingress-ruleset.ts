@@ -2,7 +2,7 @@ import { parseAddress } from '#engine/kernel/address-bytes.js'
 import { nativeU32 } from '#engine/kernel/netlink-message.js'
 import type { ElementChange, NftElement } from '#engine/kernel/nft-elements.js'
 import { askRule } from '#engine/network/firewall/gate-ruleset.js'
-import { guardChains, type PortGuard } from '#engine/network/firewall/port-guards.js'
+import { guardChains, ownBridgesSet, type PortGuard } from '#engine/network/firewall/port-guards.js'
 import { boundAddressOf } from '#model/networks/port-access.js'
 import type { PortAccess } from '#model/service.js'
 import type { Protocol } from '#engine/network/types.js'
@@ -210,7 +210,7 @@ function hostSkeleton(table: string, local: string | undefined): string {
   set self6 { type ipv6_addr . ipv6_addr; }
   set local4 { type ipv4_addr; }
   set local6 { type ipv6_addr; }
-  set bridges { type ifname; }
+  set ${ownBridgesSet} { type ifname; }
   chain publish {
     meta nfproto ipv4 meta l4proto { tcp, udp, sctp } meta l4proto . th dport vmap @ports4
     meta nfproto ipv6 meta l4proto { tcp, udp, sctp } meta l4proto . th dport vmap @ports6

@@ -112,8 +112,9 @@ export class ClusterTables {
   reachOnPath: (kind: Path['kind'], nodeId: string) => Reach = () => 'unknown'
   /** Set like `troubles`. Whether new TCP connections to a service without a serving task wait, instead of being refused. */
   isHeld: (networkId: string, serviceId: string) => boolean = () => false
-  /** Set like `troubles`. See `Changeovers`. */
+  /** These two are set like `troubles`. See `Changeovers`. */
   changeoverSteps: () => string[] = () => []
+  stalledChangeovers: () => string[] = () => []
   /** False after a start of the daemon, until the managers have sent all tables. */
   isComplete = false
   /** Called after each change. */

@@ -248,6 +248,7 @@ function backendsOf(
   const chosen = new Set<NetworkEndpoint>(onOwnNode.length > 0 ? onOwnNode : preferReachable(serving, table.lost))
   return endpoints.map((endpoint) => {
     const local = endpoint.nodeId === own
+    const port = encrypted ? peers.get(endpoint.nodeId)?.encryption?.keys.at(-1)?.port : controller.dataPath?.port
     return {
       TaskID: endpoint.taskId,
       Name: endpoint.taskName,
@@ -260,7 +261,7 @@ function backendsOf(
       Path: {
         Kind: local ? 'local' : encrypted ? 'vxlan over wireguard' : 'vxlan',
         DataPathAddress: endpoint.nodeAddress,
-        Port: local ? 0 : (controller.dataPath?.port ?? 0),
+        Port: local ? 0 : (port ?? 0),
         VNI: vni,
       },
       Checks: [],

@@ -2,7 +2,7 @@
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { httpRoutesOf } from '#model/http/http-route.js'
 import { keepsData } from '#model/data/task-data.js'
-import { isEncrypted } from '#model/networks/encrypted-option.js'
+import { isEncrypted, presentOptionsOf, sendsEncrypted } from '#model/networks/encrypted-option.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service } from '#model/service.js'
 import { lostRouteAccess } from '#model/settings/lost-routes.js'
@@ -144,7 +144,7 @@ function listOpenedNetworks(tx: WriteTx): Risk[] {
   return tx.writtenNames('network').flatMap((name): Risk[] => {
     const [old, next] = [tx.base.byName('network', name), tx.byName('network', name)]
     if (!old || !next) return []
-    const isDecrypted = isEncrypted(old.spec.driver.options) && !isEncrypted(next.spec.driver.options)
+    const isDecrypted = sendsEncrypted(presentOptionsOf(old)) && !isEncrypted(next.spec.driver.options)
     return [
       ...(old.spec.internal && !next.spec.internal ? ['internal, so its services reach the outside'] : []),
       ...(isDecrypted ? ['encrypted, so its traffic between nodes can be read'] : []),

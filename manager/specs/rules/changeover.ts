@@ -26,6 +26,13 @@ export function withChangeover(network: Network, value: string): Network {
   return { ...network, spec: withEncryption(network.spec, value), ...(state && { driverState: { ...state, options } }) }
 }
 
+/** Notes that a network whose nodes all send plain packets stays so. */
+export function withOptOut(network: Network, value: string): Network {
+  const { driverState: state } = network
+  const { [changeoverOption]: _, ...options } = state?.options ?? {}
+  return { ...network, spec: withEncryption(network.spec, value), ...(state && { driverState: { ...state, options } }) }
+}
+
 /** Begins it for the service's plain networks that have never opted out. Those of published ports and routes count too. */
 export function encryptNetworksOf(tx: WriteTx, { task, endpoint, labels }: ServiceSpec): void {
   const ingress = tx.ingressNetwork()

@@ -10,6 +10,7 @@ import {
   isUpdateFailure,
 } from '#model/monitoring/failure-text.js'
 import type { Context } from '../context.js'
+import { scopedName } from '../stack/names.js'
 import { Names } from '../task-table.js'
 import { readLastLines } from './task-log.js'
 import { isJob, latestFailure } from './task-states.js'
@@ -55,14 +56,17 @@ export async function describeSetback(context: Context, service: SwarmService, s
 }
 
 /** Reads the last output of a failed revision's task, in the form of `describeOutput`. The task may be gone by now. */
-export async function readOutput(context: Context, failure: Failure | undefined): Promise<string[]> {
+export async function readOutput(context: Context, stack: string, failure: Failure | undefined): Promise<string[]> {
   if (!failure) return []
   const { kind, output } = chainOf(failure).at(-1) ?? failure
   // The leader keeps the end of the log of a service that its rollback removes.
   if (kind === 'exited' && output) return section(logTitle, output.split('\n'))
   const taskId = taskIdOf(failure)
   const task = taskId === undefined ? undefined : await context.api.tasks.inspect(taskId).catch(() => undefined)
-  return describeOutput(context, failure, task)
+  if (task || taskId === undefined || failure.service === undefined) return describeOutput(context, failure, task)
+  // A program that keeps crashing has pushed that task out of the history.
+  const later = await context.api.tasks.list({ service: [scopedName(stack, failure.service)] }).catch(() => [])
+  return describeOutput(context, failure, latestFailure(later))
 }
 
 /** The output of a failed task and of its health check, as lines with headings. */

@@ -125,10 +125,10 @@ async function report(
   const hasUndoFailed = undo !== undefined && failed.Rollback === 'failed'
   const lines = [
     own && `The deployment of ${stack} failed: ${describeRevisionMessage(own)}`,
-    ...(await readOutput(context, own && failureOfVerdictJson(own))),
+    ...(await readOutput(context, stack, own && failureOfVerdictJson(own))),
     describeDecision(stack, failed),
     !isPending && describeVerdict(stack, aftermath),
-    ...(hasUndoFailed ? await readOutput(context, failureOfVerdictJson(undo)) : []),
+    ...(hasUndoFailed ? await readOutput(context, stack, failureOfVerdictJson(undo)) : []),
     ...(isShort && failed.Services.length > listedServicesMax
       ? [describeLeftServices(failed) || 'All services run as before.']
       : listWhatRuns(failed)),

@@ -38,5 +38,8 @@ export async function explainFailure(context: Context, stack: string, number: nu
   await waitUntil(context, verdictWaitMs, listObstacles).catch(() => undefined)
   const revision = await read()
   if (revision?.Outcome !== 'failed' && revision?.Outcome !== 'rolled_back') return undefined
-  return [describeRevisionMessage(revision), ...(await readOutput(context, failureOfVerdictJson(revision)))].join('\n')
+  return [
+    describeRevisionMessage(revision),
+    ...(await readOutput(context, stack, failureOfVerdictJson(revision))),
+  ].join('\n')
 }

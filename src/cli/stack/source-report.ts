@@ -110,7 +110,7 @@ async function reportOutcome(context: Context, stack: string, source: SourceJson
 /** The revision may be gone by now, and the reason is known without it. */
 async function readFailedOutput(context: Context, stack: string, number: number): Promise<string[]> {
   const revision = await context.api.stacks.revision(stack, number).catch(() => undefined)
-  return readOutput(context, revision && failureOfVerdictJson(revision))
+  return readOutput(context, stack, revision && failureOfVerdictJson(revision))
 }
 
 /** Says which services are up, unless the whole stack has gone back and works, and how to return to a snapshot. */

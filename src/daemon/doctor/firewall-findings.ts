@@ -1,5 +1,5 @@
 import { groupBy } from '#base/group.js'
-import { familyOf } from '#base/ip-family.js'
+import { familyOf, type Family } from '#base/ip-family.js'
 import { listSome } from '#base/list-some.js'
 import { listClosedPorts, type GuardedPort } from '#model/firewall/closed-ports.js'
 import { usersChain } from '#model/firewall/filter-table.js'
@@ -18,6 +18,7 @@ const programs = { 4: 'iptables', 6: 'ip6tables' } as const
 export function firewallFindings(state: FirewallState): Finding[] {
   const found = [
     ...state.droppingChains.map(droppingFinding),
+    ...(state.losing ?? []).map(losingFinding),
     ...state.unreached.map(unreachedFinding),
     ...[...groupBy(state.gaps, kindOfGap)].flatMap(([key, gaps]) => gapFinding(key, gaps)),
     ...refusalFinding(state.refused),
@@ -59,6 +60,12 @@ function droppingFinding(chain: string): Finding {
   const remedy = `Run "nft insert rule ${chain} meta mark and ${containerMark} != 0 accept".`
   const finding = problem('firewall', `The firewall chain ${chain} drops packets of containers.`, remedy)
   return withCode('firewall-drops', finding, chain)
+}
+
+function losingFinding(family: Family): Finding {
+  const message = `Clients that the firewall admits do not reach published ports over IPv${family}. Their first packet passes the device lo, which the firewall's output rules close.`
+  const remedy = `Let all packets go out to lo, as by "${programs[family]} -I OUTPUT -o lo -j ACCEPT", or by "oif lo accept" in nftables.`
+  return withCode('firewall-drops', problem('firewall', message, remedy), `output/ipv${family}`)
 }
 
 function unreachedFinding(program: string): Finding {

@@ -23,6 +23,7 @@ export function networkFindings(tables: ClusterTables, withoutHandshake: readonl
     ...damageFindings(tables),
     ...blocked.flatMap((path) => pathFindings(tables, path)),
     ...tunnelFindings(tables, [...new Set([...withoutHandshake, ...silentTunnels])].sort()),
+    ...tables.stalledChangeovers().slice(0, namedMax).map(changeoverFinding),
     ...httpNetworkFindings(tables),
   ]
 }
@@ -115,6 +116,11 @@ function tunnelFindings({ peers, lost, nodeCount, networks }: ClusterTables, nod
   if (names.length === 0) return []
   const message = `There is no WireGuard handshake with ${listSome(names, namedMax)}. Encrypted networks cannot reach tasks there.`
   return [findingWithCode('tunnel-down', message)]
+}
+
+function changeoverFinding(name: string): Finding {
+  const message = `Traffic on ${mention.network(name)} is not encrypted yet. It waits for a node that is down, or whose tunnels do not work.`
+  return { ...findingWithCode('network-unencrypted', message), Key: name }
 }
 
 function httpNetworkFindings(tables: ClusterTables): Finding[] {

@@ -32,6 +32,7 @@ const unrelatedCodes: readonly string[] = [
 const entranceCodes: readonly string[] = [
   'firewall-drops',
   'network-damaged',
+  'network-unencrypted',
   'node-impaired',
   'path-narrow',
   'port-blocked',

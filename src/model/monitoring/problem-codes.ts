@@ -599,6 +599,12 @@ export const problemCodes = {
     meaning: 'A node has no WireGuard handshake with another one.',
     remedy: 'Open the ports 51820/udp to 51839/udp between the hosts.',
   },
+  'network-unencrypted': {
+    section: 'host',
+    check: 'encryption',
+    meaning: 'A network that is to change over to encryption still carries plain text.',
+    remedy: 'Start or remove the nodes that are down, and open 51820/udp to 51839/udp between the hosts.',
+  },
   'routes-unencrypted': {
     section: 'host',
     check: 'routes',

@@ -120,7 +120,7 @@ describe('the network between the HTTP proxies and tasks', function () {
     assert.doesNotMatch(await latecomer.runOk('sh', ['-c', 'ip link; ip rule; nft list tables']), /-http|uidrange/)
   })
 
-  it('stays encrypted when a node joins that cannot encrypt, and is unencrypted when it is created again', async function () {
+  it('stays encrypted when a node joins that cannot encrypt, and is plain only if ingress opts out', async function () {
     // With WireGuard in the kernel, every host can encrypt.
     if (
       await latecomer.runOk('ip', ['link', 'add', 'probe', 'type', 'wireguard']).then(
@@ -149,6 +149,12 @@ describe('the network between the HTTP proxies and tasks', function () {
         async () => !(await host.skep('network', 'ls')).includes('skep-http'),
         { timeoutMs: 60_000 },
       )
+    await eventually('ingress is gone', () =>
+      manager
+        .run('sh', ['-c', `echo y | docker -H unix://${manager.socketPath} network rm ingress`])
+        .then(({ code }) => code === 0),
+    )
+    await manager.skep('network', 'create', '-d', 'overlay', '--ingress', '--opt', 'encrypted=false', 'ingress')
     await createRoutedService(manager, 'plain', routeOf('plain'), ...onWorker, 'web:1')
     using wire = new PacketCapture(join(lab.folder, 'underlay'))
     await waitForRoute(lab, latecomer, 'https://plain.internal/')

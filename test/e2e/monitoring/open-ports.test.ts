@@ -110,7 +110,6 @@ describe('doctor --ports', function () {
     await assertRows(first, second, [
       '0.0.0.0 | 2375/tcp | skepd: API | everyone',
       '0.0.0.0 | 2377/tcp | skepd: swarm management | everyone with a node certificate or join token',
-      '0.0.0.0 | 4789/udp | skepd: overlay networks | everyone',
       '10.77.0.2 | 7946/udp | skepd: health checks | everyone',
       '* | 8000/tcp | service shop_web | everyone',
       '* | 8001/tcp | service shop_web | 10.1.0.0/16',
@@ -118,6 +117,7 @@ describe('doctor --ports', function () {
       '127.0.0.1 | 8003/tcp | service blog_idle (no task) | this host',
       '* | 9100/tcp | service blog_agent (host network) | everyone',
       '127.0.0.1 | 9323/tcp | skepd: metrics | this host',
+      '* | 51820/udp | skepd: encrypted networks | everyone with a WireGuard key',
     ])
     assert.match(await second.skep('doctor', '--ports'), /Only a manager lists the other nodes/)
   })

@@ -70,6 +70,25 @@ describe('a stack on two hosts, of which one has a firewall', function () {
     assert.equal((await lab.outside.http(`http://${host.ipv4}:5432/group`)).status, 200)
   })
 
+  it('stays plain while the tunnels are stopped, says so with each deployment, and can back out', async () => {
+    const rules = 'table inet block { chain in { type filter hook input priority 0; udp dport 51820 drop; }; }'
+    for (const one of lab.hosts) await one.runOk('nft', [rules])
+    // A handshake stays good for three minutes, but not through a new start of the program.
+    await lab.host(2).stop()
+    await lab.host(2).runOk('sh', ['-c', 'kill $(ss -Hlunp sport = :51820 | grep -om1 "pid=[0-9]*" | cut -d= -f2)'])
+    await lab.host(2).startDaemon()
+    const containers = await containerIds(host)
+    assert.match(await deploy(host, shop()), /^0 [^]*WARNING: Traffic on shop_default is not encrypted yet/)
+    await eventually(
+      'a deployment tells',
+      async () => /PROBLEM: .*shop_default is not encrypted yet/.test(await deploy(host, shop())),
+      { timeoutMs: 90_000, everyMs: 2_000 },
+    )
+    assert.match(await deploy(host, shop({ encrypted: 'false' })), /^0 network default: encrypted: false\n/)
+    assert.deepEqual(await containerIds(host), containers)
+    for (const one of lab.hosts) await one.runOk('nft', ['delete table inet block'])
+  })
+
   it('is encrypted once its file no longer opts out, without a restart or a failed request', async () => {
     assert.equal(await isReadable(), true)
     const listAll = (): Promise<string[][]> => Promise.all(lab.hosts.map((one) => containerIds(one)))

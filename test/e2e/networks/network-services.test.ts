@@ -166,7 +166,7 @@ describe('services on networks of every kind', function () {
     for (const part of [
       /^Service web \(\w+\), seen from node h1/,
       /^Virtual IP 10\.60\.0\.\d+: 80: yes/m,
-      /^web\.\S+ +h2 .* serving +50% +vxlan \d+ to 10\.77\.0\.2:4789 +80: yes/m,
+      /^web\.\S+ +h2 .* serving +50% +vxlan over wireguard \d+ to 10\.77\.0\.2:51820 +80: yes/m,
       /^8080\/tcp .*yes/m,
       /^Everything that was checked answers\.$/m,
     ])

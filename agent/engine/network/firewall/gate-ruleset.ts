@@ -12,6 +12,7 @@
  * Connection tracking translates the later packets. Nothing reads the firewall's rules, and no process takes part.
  * The tag is the packet's priority, because VPNs and firewalls overwrite marks. A packet from outside never has it.
  */
+import { ownBridgesSet } from './port-guards.js'
 
 const asking = '736b:1'
 const admitted = '736b:2'
@@ -27,9 +28,9 @@ export interface GateDevice {
   name: string
 }
 
-/** Ends a chain of the type `nat` for a stranger's packet that the firewall has yet to see. The table has a set `bridges`. */
+/** Ends a chain of the type `nat` for a stranger's packet that the firewall has yet to see. The table has `ownBridgesSet`. */
 export function askRule(isPublished = ''): string {
-  return `iif != 0 iifname != "lo" iifname != @bridges meta priority != ${admitted} ${isPublished}meta priority set ${asking} accept`
+  return `iif != 0 iifname != "lo" iifname != @${ownBridgesSet} meta priority != ${admitted} ${isPublished}meta priority set ${asking} accept`
 }
 
 /** For a chain that sees the copy on its way to lo. */
@@ -54,18 +55,21 @@ export function gateTables(name: string, devices: readonly GateDevice[]): string
   )
   // Each copy lowers the hop limit, which would end a loop.
   const table = (family: string, copy: string): string => `table ${family} ${name} {
+  counter sent { }
+  counter arrived { }
   chain input {
     type filter hook input priority ${lastPriority}; policy accept;
     meta priority ${asking} goto admit
   }
   chain admit {
     meta priority set ${admitted}
-    ${copy} device "lo"
+    ${copy} device "lo" counter name sent
     drop
   }
-  chain astray {
+  chain arrive {
     type nat hook prerouting priority -120; policy accept;
     iifname "lo" meta priority ${admitted} drop comment "no filter has returned the copy to its device"
+    meta priority ${admitted} counter name arrived
   }
 }`
   return [

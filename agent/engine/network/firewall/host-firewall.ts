@@ -46,6 +46,8 @@ export interface FirewallState {
   /** The ports from which other firewalls keep strangers. */
   guarded: readonly GuardedPort[]
   refused: readonly RefusedForward[]
+  /** The families in which output rules keep admitted clients from published ports. */
+  losing?: readonly Family[]
 }
 
 /** Loopback, and the devices of skep's and Docker's containers. No stranger comes in by them. */
@@ -75,7 +77,7 @@ export class HostFirewall implements Disposable {
       },
     })
     const gateName = `${tableName}-gate`
-    this.gate = new InputGate({ kernel, name: gateName, bridges: () => this.table.bridges })
+    this.gate = new InputGate({ kernel, name: gateName, bridges: () => this.table.ownBridges })
     const settings = (): TableSettings => ({
       asksFirewall: this.gate.isOn,
       leaveLoopback6: this.servesLoopback6,
@@ -97,7 +99,7 @@ export class HostFirewall implements Disposable {
       onChecked: () => {
         if (this.switchGateOn()) this.guard.reloadAll()
       },
-      devices: () => [...this.table.bridges, ...(kernel.links.find(ingressDevice) ? [ingressDevice] : [])],
+      devices: () => [...this.table.ownBridges, ...(kernel.links.find(ingressDevice) ? [ingressDevice] : [])],
     })
     this.switchGateOn()
   }
@@ -145,6 +147,7 @@ export class HostFirewall implements Disposable {
       unreached: others.listUnreached(),
       gaps: findPortGaps(tables, ports, entrances),
       guarded: findGuardedPorts(filters, ports, entrances),
+      losing: this.gate.listLosingFamilies(),
       refused: forwarding.closed.length > 0 ? listRefusedForwards(this.deps.kernel, this.tableName) : [],
     }
   }
@@ -170,7 +173,7 @@ export class HostFirewall implements Disposable {
   /** Without link-local addresses, which every device has, also on a host without IPv6 clients. */
   private listEntrances(): Entrance[] {
     const { links } = this.deps.kernel
-    const bridges = new Set(this.table.bridges)
+    const bridges = new Set(this.table.ownBridges)
     const names = new Map(links.list().map(({ index, name }) => [index, name]))
     return links
       .addresses()

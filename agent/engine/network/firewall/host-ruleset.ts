@@ -3,7 +3,7 @@ import { outboundPrefixes } from '../outbound-prefixes.js'
 import type { Family, PortRestriction, Protocol } from '../types.js'
 import { askRule, isAdmittedCopy } from './gate-ruleset.js'
 import { ingressDevice, keepSourceMark } from './ingress-marks.js'
-import { guardChains } from './port-guards.js'
+import { guardChains, ownBridgesSet } from './port-guards.js'
 
 /** The bit in marks of forwarded packets that belong to containers. Rules in other firewalls let them pass by it. */
 export const containerMark = '0x8000000'
@@ -32,6 +32,8 @@ export const refusalMemoryMinutes = 5
 export interface TableNetwork {
   /** The bridge device. */
   bridge: string
+  /** Whether the device is the user's own. Strangers may come by it, as when it is the host's uplink. */
+  isAdopted?: boolean
   /** Subnets of both families. */
   subnets: string[]
   internal: boolean
@@ -167,6 +169,7 @@ function skeleton(table: string, settings: TableSettings): string {
   const pass = unruled.map((family) => `\n    meta nfproto ipv${family} accept comment "see --iptables"`).join('')
   return `table inet ${table} {
   set bridges { type ifname; }
+  set ${ownBridgesSet} { type ifname; }
   set internal { type ifname; }
   set icc { type ifname . ifname; }
   set masquerade4 { type ipv4_addr; flags interval; }
@@ -321,6 +324,7 @@ function networkCommands(verb: 'add' | 'delete', table: string, network: TableNe
   const { bridge, subnets, internal, icc, masquerade, unprotected = [], sourceIps = [] } = network
   const element = (set: string, value: string): string => `${verb} element inet ${table} ${set} { ${value} }`
   const lines = [element('bridges', `"${bridge}"`)]
+  if (!network.isAdopted) lines.push(element(ownBridgesSet, `"${bridge}"`))
   if (internal) lines.push(element('internal', `"${bridge}"`))
   if (icc) lines.push(element('icc', `"${bridge}" . "${bridge}"`))
   for (const family of internal ? [] : unprotected) lines.push(element(`unprotected${family}`, `"${bridge}"`))

@@ -38,6 +38,11 @@ export class HostTable {
     return [...this.networks.keys()]
   }
 
+  /** Those of them that skep has made, which have only containers. */
+  get ownBridges(): string[] {
+    return [...this.networks.values()].flatMap(({ bridge, isAdopted }) => (isAdopted ? [] : bridge))
+  }
+
   /** Loads the whole table in one transaction. Established flows stay. */
   load({ networks, forwards, openings }: TableContent): void {
     this.networks.clear()

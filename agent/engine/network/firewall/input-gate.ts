@@ -1,7 +1,9 @@
 import { internal, messageOf } from '#base/errors.js'
 import type { HostKernel } from '../host-kernel.js'
 import type { Part } from '../repairs.js'
+import type { Family } from '../types.js'
 import { gateTables, removeGateTables, type GateDevice } from './gate-ruleset.js'
+import { familyNames } from './iptables-programs.js'
 import { ReturnFilters } from './return-filters.js'
 
 export interface InputGateDeps {
@@ -22,6 +24,8 @@ export class InputGate implements Disposable {
   isOn: boolean
   private readonly filters: ReturnFilters
   private applied: { devices: string; filters: number } | undefined
+  /** The counters of each family at the last look, and whether its copies were lost then. */
+  private readonly seen = new Map<Family, { sent: number; arrived: number; isLost: boolean }>()
 
   readonly part: Part = {
     key: 'input gate',
@@ -40,6 +44,7 @@ export class InputGate implements Disposable {
     if (!this.isOn) return
     const devices = this.listDevices()
     this.applied = undefined
+    this.seen.clear()
     try {
       this.deps.kernel.nft.run(gateTables(this.deps.name, devices))
       this.filters.replace(devices)
@@ -48,6 +53,19 @@ export class InputGate implements Disposable {
       throw internal(`${messageOf(thrown)}; the kernel needs the modules ${modules}`, thrown)
     }
     this.applied = { devices: JSON.stringify(devices), filters: this.filters.count() }
+  }
+
+  /** The families in which the firewall has lately admitted connections of which none has come back, as if its output rules drop them. */
+  listLosingFamilies(): Family[] {
+    if (!this.applied) return []
+    return ([4, 6] as const).filter((family) => {
+      const before = this.seen.get(family) ?? { sent: 0, arrived: 0, isLost: false }
+      // A copy that is on its way must not count as lost, so the later of the two is read last.
+      const [sent, arrived] = [this.readCounter(family, 'sent'), this.readCounter(family, 'arrived')]
+      const isLost = arrived === before.arrived && (sent > before.sent || before.isLost)
+      this.seen.set(family, { sent, arrived, isLost })
+      return isLost
+    })
   }
 
   /** Removes it from the kernel, to uninstall. */
@@ -59,6 +77,14 @@ export class InputGate implements Disposable {
 
   [Symbol.dispose](): void {
     this.filters[Symbol.dispose]()
+  }
+
+  /** 0 while another program has removed the table. */
+  private readCounter(family: Family, name: string): number {
+    const { kernel, name: table } = this.deps
+    if (!kernel.nft.hasTable(familyNames[family], table)) return 0
+    const objects = kernel.nft.list(`list counter ${familyNames[family]} ${table} ${name}`)
+    return objects.find(({ counter }) => counter)?.counter?.packets ?? 0
   }
 
   private findDrift(): string | undefined {

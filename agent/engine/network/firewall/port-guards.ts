@@ -3,6 +3,9 @@ import { familyOf } from '#base/ip-family.js'
 import { parseSubnet, prefixText } from '#model/networks/subnet.js'
 import type { Protocol } from '../types.js'
 
+/** The set of the bridges that have only containers, in each table with published ports. */
+export const ownBridgesSet = 'own-bridges'
+
 /** A private port in one IP family. */
 export interface PortGuard {
   protocol: Protocol
@@ -21,7 +24,7 @@ const isBound = ({ address }: PortGuard): boolean => address !== '0.0.0.0' && ad
 export const needsGuard = (guard: PortGuard): boolean => isBound(guard) || guard.allowedSubnets.length > 0
 
 /**
- * The chains that keep strangers off private ports, for a table whose set `bridges` has the bridges of containers. Empty if
+ * The chains that keep strangers off private ports, for a table with `ownBridgesSet`. Empty if
  * no port needs them. They come before any translation, so they also protect the ports that skepd relays. Like all chains
  * of the type `nat`, they see only the first packet of a connection.
  *
@@ -46,7 +49,7 @@ export function guardChains(ports: readonly PortGuard[]): string {
   return `${lists.map(([first], at) => allowChain(`allow${at}`, first?.allowedSubnets ?? [])).join('')}
   chain own-interface {
     ip daddr 127.0.0.0/8 iifname != { "lo", "loopback0" } drop
-    iifname @bridges return
+    iifname @${ownBridgesSet} return
     fib daddr . iif type != local drop
   }
   chain guard-clients {${lookups(limited, (guard) => verdicts.get(guard))}

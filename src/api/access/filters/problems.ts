@@ -32,6 +32,7 @@ const publicCodes: readonly string[] = [
   'port-blocked',
   'path-narrow',
   'tunnel-down',
+  'network-unencrypted',
   'routes-unencrypted',
 ] satisfies ProblemCode[]
 

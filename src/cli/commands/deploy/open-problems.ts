@@ -1,6 +1,7 @@
 import { TimeLimit } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
+import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 import type { Context } from '../../context.js'
 import { escapeInLines } from '../../terminal-text.js'
 
@@ -8,9 +9,12 @@ const shownMax = 3
 /** A node that does not answer must not hold up the command. */
 const answerMaxMs = 10_000
 
-/** A host's problem that harms the stack shows in its services or its data too. */
-const isOfStacks = ({ Level, Subject }: Pick<Finding, 'Level' | 'Subject'>): boolean =>
-  Level === 'problem' && Subject !== undefined && Subject.Kind !== 'node'
+/** These keep the tasks of any stack apart, or let others read them, and show in none of its services. */
+const betweenHosts: readonly string[] = ['tunnel-down', 'network-unencrypted'] satisfies ProblemCode[]
+
+/** Any other problem of a host that harms the stack shows in its services or its data too. */
+const isOfStacks = ({ Level, Subject, Code = '' }: Pick<Finding, 'Level' | 'Subject'> & { Code?: string }): boolean =>
+  Level === 'problem' && (betweenHosts.includes(Code) || (Subject !== undefined && Subject.Kind !== 'node'))
 
 /** Names the problems that the stack has although it serves, such as failing backups. It never throws, so the exit code stays. */
 export async function warnOfOpenProblems({ api, clock, signal, stderr }: Context, stack: string): Promise<void> {

@@ -1,6 +1,7 @@
 import { delay } from '#base/clock.js'
 import { listSome } from '#base/list-some.js'
 import { changeoverOf } from '#model/networks/encrypted-option.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import type { Context } from '../../context.js'
 import { escapeInLines } from '../../terminal-text.js'
 
@@ -8,11 +9,11 @@ const pauseMs = 200
 /** Nodes need about a second if their tunnels work. */
 const waitMaxMs = 15_000
 
-/** Waits for the networks that change over to encryption, so that nothing travels as plain text after the deployment. */
-export async function waitForChangeovers({ api, clock, signal, stderr }: Context): Promise<void> {
+/** Waits for the stack's and the shared networks that change over to encryption, so that nothing travels as plain text after the deployment. */
+export async function waitForChangeovers({ api, clock, signal, stderr }: Context, stack: string): Promise<void> {
   const endMs = clock.monotonicMs() + waitMaxMs
   for (;;) {
-    const networks = await api.networks.list()
+    const networks = (await api.networks.list()).filter(({ Labels }) => (Labels?.[stackLabel] ?? stack) === stack)
     const names = networks.flatMap(({ Name = '', Options }) => (changeoverOf(Options ?? {}) ? Name : []))
     if (names.length === 0) return
     if (clock.monotonicMs() >= endMs) {

@@ -64,7 +64,7 @@ async function reportApplied(
   if (options.brief) for (const warning of [...unpinned.values()].flat()) context.stderr.write(`${warning}\n`)
   else printChanges(context, applied, unpinned)
   if (applied.Changes.some(({ Kind, Action }) => Kind === 'network' && Action === 'update'))
-    await waitForChangeovers(context)
+    await waitForChangeovers(context, stack)
   const before = prepared.targets.flatMap(({ present }) => present ?? [])
   const listServices = () => context.api.services.list({ filters: ofStack(stack) })
   const settled = await findSettled(before, applied, listServices)

@@ -53,7 +53,9 @@ withPrograms(describe, 'haproxy')('an origin behind a CDN', () => {
     const names =
       `cf-connecting-ip cf_connecting_ip cf-connecting-ipv6 true-client-ip fastly-client-ip client-ip cf-ipcountry
       cf-visitor x-azure-clientip cloudfront-viewer-address cloudfront-forwarded-proto x-forwarded forwarded-for
-      x-original-forwarded-for x-envoy-external-address x-remote-addr x-original-url front-end-https`.split(/\s+/)
+      x-original-forwarded-for x-envoy-external-address x-remote-addr x-original-url front-end-https x-host proxy`.split(
+        /\s+/,
+      )
     const others = ['x-client-ip-hint', 'x-user-address', 'x-client-id', 'cf-ray', 'cf-access-jwt-assertion']
     const headers = Object.fromEntries([...names, ...others].map((name) => [name.toUpperCase(), '192.0.2.7']))
     const passed = async (localAddress: string): Promise<string[]> => {

@@ -291,6 +291,7 @@ const bridgeFilterParameters = ['net/bridge/bridge-nf-call-iptables', 'net/bridg
 export function tableNetwork(network: StoredNetwork, options: BridgeOptions): TableNetwork {
   return {
     bridge: options.device,
+    ...(network.adoptedDevice && { isAdopted: true }),
     subnets: network.ipam.config.map((config) => config.subnet),
     internal: network.internal,
     icc: options.icc,
