@@ -159,7 +159,7 @@ function changesOf(lab: Lab): [phase: string, change: () => Promise<unknown>][] 
         const there = (await tasks(first, 'app', { node: ['h3'], 'desired-state': ['running'] })).map(({ ID }) => ID)
         await update('app', '--update-order', 'stop-first')
         await second.kill9()
-        await eventually('h3 is drained', () => first.skep('node', 'update', '--availability', 'drain', 'h3'), {
+        await eventually('h3 is drained', () => first.skep('node', 'update', '-d', '--availability', 'drain', 'h3'), {
           timeoutMs: slowMs,
         })
         const haveEnded = async (): Promise<boolean> =>
