@@ -145,6 +145,13 @@ describe("a container's published port behind the host's firewall", function () 
     assert.doesNotMatch(shell('nft list tables; tc filter show dev lo egress'), /skep|mirred/)
   })
 
+  it('closes with the first input rule, and waits for no timer or program', async () => {
+    await start()
+    shell(inNft('policy drop'))
+    await eventually('the gate is on', () => networks.firewall.gate.isOn)
+    await assertOpen()
+  })
+
   it('stays open to the host and its containers, and closed by DOCKER-USER', async () => {
     shell(both(`${closed}\n-A INPUT -i lo -j ACCEPT`))
     await start()

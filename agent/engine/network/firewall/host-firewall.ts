@@ -96,7 +96,7 @@ export class HostFirewall implements Disposable {
       tableName,
       untouched: options.unruled ?? [],
       closed: () => this.forwarding.closed,
-      onChecked: () => {
+      onRead: () => {
         if (this.switchGateOn()) this.guard.reloadAll()
       },
       devices: () => [...this.table.ownBridges, ...(kernel.links.find(ingressDevice) ? [ingressDevice] : [])],

@@ -54,7 +54,8 @@ export interface OtherFirewallsDeps {
   untouched: readonly Family[]
   /** Families in which skep's table drops what the host forwards for others. */
   closed: () => readonly Family[]
-  onChecked: () => void
+  /** `hasInputRules` may have changed. */
+  onRead: () => void
 }
 
 /** The filter table as iptables or ip6tables has printed it, and as it was parsed. */
@@ -156,6 +157,8 @@ export class OtherFirewalls implements Disposable {
   /** To be called when another program changed nftables. */
   changed(): void {
     this.nftChanged = true
+    // Ports are open until the first input rule is known, so that must wait for no check: firewall-cmd takes seconds.
+    if (this.input.chains.length === 0) this.lookForInputRules()
     this.scheduleCheck(Math.max(debounceMs, this.lastCheckMs + checkGapMinMs - this.deps.clock.monotonicMs()))
   }
 
@@ -179,6 +182,15 @@ export class OtherFirewalls implements Disposable {
     this.timer?.cancel()
   }
 
+  private lookForInputRules(): void {
+    try {
+      this.readChains()
+      this.deps.onRead()
+    } catch {
+      // The check that follows reads them again, and logs why it cannot.
+    }
+  }
+
   /** A check that is due earlier stays. */
   private scheduleCheck(inMs: number): void {
     const dueMs = this.deps.clock.monotonicMs() + inMs
@@ -200,13 +212,14 @@ export class OtherFirewalls implements Disposable {
       let usual: IptablesProgram[] | undefined
       const listUsual = (): IptablesProgram[] => (usual ??= listUsualPrograms(this.deps.kernel))
       // One firewall that fails must not keep the others closed.
-      const results = await Promise.allSettled([
+      const opening = Promise.allSettled([
         ...iptablesPrograms.map((program) => this.openIptables(program, withNft, listUsual)),
         ...(withNft ? [this.openNftables()] : []),
       ])
+      this.deps.onRead()
+      const results = await opening
       if (this.closed) return
       this.notePassed()
-      this.deps.onChecked()
       const reason = results.flatMap((one) => (one.status === 'rejected' ? [messageOf(one.reason)] : [])).join('; ')
       if (reason !== '') this.nftChanged = true
       if (reason !== '' && reason !== this.lastFailure)
