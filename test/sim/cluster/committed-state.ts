@@ -5,6 +5,7 @@ import { faultsOf } from '#manager/specs/admit.js'
 import type { ReadTx, Store, StoreEvent } from '#manager/store/store.js'
 import { decisionsSince } from '#model/services/decision.js'
 import { deepEqual } from '#model/schema/equality.js'
+import { vniOption } from '#model/network.js'
 import { upgradeRow } from '#model/upgrade/upgrade-row.js'
 import { isEarlierVersion } from '#model/services/file-version.js'
 import type { Config, Secret } from '#model/secret.js'
@@ -244,8 +245,8 @@ export class CommittedState {
     const subnets = network?.ipam?.configs.map(({ subnet }) => subnet) ?? []
     for (const other of view.list('network')) {
       if (other.id === id || !network?.driverState) continue
-      const vni = Object.values(network.driverState.options)[0]
-      if (vni !== undefined && other.driverState && Object.values(other.driverState.options)[0] === vni)
+      const vni = network.driverState.options[vniOption]
+      if (vni !== undefined && other.driverState?.options[vniOption] === vni)
         this.deps.violation(`networks ${network.spec.name} and ${other.spec.name} have the identifier ${vni}`)
       for (const { subnet } of other.ipam?.configs ?? [])
         if (subnets.includes(subnet))
