@@ -253,7 +253,9 @@ describe('bare hosts, managed over ssh', function () {
   })
 
   it('finds a port open while the tunnels use it', async () => {
-    assert.match(await lab.host(1).runOk('ss', ['-Hlnu']), /:51820 /)
+    // The network of published ports is from before the upgrade, and is encrypted with the next change.
+    await laptop(0, 'service', 'update', '-d', '--label-add=tunnels=on', 'web')
+    await eventually('there are tunnels', async () => (await lab.host(1).runOk('ss', ['-Hlnu'])).includes(':51820 '))
     assert.match(await laptop(0, 'node', 'add', 'ssh://host4'), /Checking the ports between 4 hosts/)
   })
 
