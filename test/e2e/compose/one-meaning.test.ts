@@ -116,7 +116,11 @@ for (const release of releases)
 
     it('is corrected by the next deployment, whose plan says so', async () => {
       const { stdout: plan } = await deploy('old', '--plan')
-      if (release === '0.6.0') return assert.match(plan, /^Nothing to do/)
+      assert.match(plan, /^network default: encrypted: true$/m)
+      if (release === '0.6.0') {
+        assert.doesNotMatch(plan, /^(app|side|migrate|config)/m)
+        return assert.equal((await deploy('old')).code, 0)
+      }
       const line = /^app: .*/m.exec(plan)?.[0] ?? plan
       for (const correction of [
         /restart policy/,

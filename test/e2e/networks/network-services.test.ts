@@ -218,8 +218,17 @@ describe('services on networks of every kind', function () {
     assert.match(deaf.stdout, /81: NO \(connection refused\)/)
     assert.match(deaf.stdout, /published port 8081\/tcp does not answer on this node/)
     await manager.docker('service', 'rm', 'deaf')
-    // Reports a route that does not work.
-    await service('--name', 'lost', '--network', 'back', '--constraint', `node.hostname==${astray.name}`, 'asked:1')
+    // Reports a route that does not work. A tunnel would, because that node opens it from its side.
+    await manager.docker(
+      'network',
+      'create',
+      '-d',
+      'overlay',
+      '--opt=encrypted=false',
+      '--subnet=10.69.0.0/24',
+      'plain',
+    )
+    await service('--name', 'lost', '--network', 'plain', '--constraint', `node.hostname==${astray.name}`, 'asked:1')
     await converged(manager, 'lost', 1)
     const lost = await eventually('it is known here', async () => {
       const found = await manager.trySkep('network', 'trace', 'lost')
@@ -228,7 +237,7 @@ describe('services on networks of every kind', function () {
     assert.equal(lost.code, 1)
     assert.match(
       lost.stdout,
-      /lost\.1\.\w+ \(on h3, vxlan by 10\.88\.0\.3\) does not answer at 10\.60\.0\.\d+ on network back: no answer within 2 s/,
+      /lost\.1\.\w+ \(on h3, vxlan by 10\.88\.0\.3\) does not answer at 10\.69\.0\.\d+ on network plain: no answer within 2 s/,
     )
     await manager.docker('service', 'rm', 'lost')
   })

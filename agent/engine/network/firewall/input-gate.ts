@@ -24,8 +24,8 @@ export class InputGate implements Disposable {
   isOn: boolean
   private readonly filters: ReturnFilters
   private applied: { devices: string; filters: number } | undefined
-  /** The counters of each family at the last look, and whether its copies were lost then. */
-  private readonly seen = new Map<Family, { sent: number; arrived: number; isLost: boolean }>()
+  /** The copies of each family at the last look, and whether they were being lost then. */
+  private readonly seen = new Map<Family, { missing: number; arrived: number; isLost: boolean }>()
 
   readonly part: Part = {
     key: 'input gate',
@@ -59,11 +59,12 @@ export class InputGate implements Disposable {
   listLosingFamilies(): Family[] {
     if (!this.applied) return []
     return ([4, 6] as const).filter((family) => {
-      const before = this.seen.get(family) ?? { sent: 0, arrived: 0, isLost: false }
-      // A copy that is on its way must not count as lost, so the later of the two is read last.
+      const before = this.seen.get(family) ?? { missing: 0, arrived: 0, isLost: false }
+      // A copy that passes between the two readings must not count as lost, now or at the next look.
       const [sent, arrived] = [this.readCounter(family, 'sent'), this.readCounter(family, 'arrived')]
-      const isLost = arrived === before.arrived && (sent > before.sent || before.isLost)
-      this.seen.set(family, { sent, arrived, isLost })
+      const missing = Math.max(before.missing, sent - arrived)
+      const isLost = arrived === before.arrived && (missing > before.missing || before.isLost)
+      this.seen.set(family, { missing, arrived, isLost })
       return isLost
     })
   }
