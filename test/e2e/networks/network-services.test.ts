@@ -228,6 +228,8 @@ describe('services on networks of every kind', function () {
       '--subnet=10.69.0.0/24',
       'plain',
     )
+    await service('--name', 'near', '--network', 'plain', '--constraint', `node.hostname==${manager.name}`, 'asked:1')
+    await converged(manager, 'near', 1)
     await service('--name', 'lost', '--network', 'plain', '--constraint', `node.hostname==${astray.name}`, 'asked:1')
     await converged(manager, 'lost', 1)
     const lost = await eventually('it is known here', async () => {
@@ -239,7 +241,7 @@ describe('services on networks of every kind', function () {
       lost.stdout,
       /lost\.1\.\w+ \(on h3, vxlan by 10\.88\.0\.3\) does not answer at 10\.69\.0\.\d+ on network plain: no answer within 2 s/,
     )
-    await manager.docker('service', 'rm', 'lost')
+    await manager.docker('service', 'rm', 'lost', 'near')
   })
 
   it('are refused with the reason if their settings are impossible', async () => {

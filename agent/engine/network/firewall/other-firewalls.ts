@@ -16,6 +16,7 @@ import {
 } from '#model/firewall/filter-table.js'
 import { acceptsContainers, clearForwardChain, completeForwardChain } from './forward-chain.js'
 import { containerMark } from './host-ruleset.js'
+import { ingressDevice } from './ingress-marks.js'
 import { familyNames, hasFilterTable, iptablesPrograms, listUsualPrograms } from './iptables-programs.js'
 import type { IptablesProgram } from './iptables-programs.js'
 import { readNftTable } from './nft-table.js'
@@ -172,7 +173,8 @@ export class OtherFirewalls implements Disposable {
         for (const command of clearForwardChain(await this.list(program))) await this.run(program.name, command)
       }
       const present = await this.zoneDevices()
-      for (const device of this.deps.devices())
+      // firewalld keeps the name of a device that is gone.
+      for (const device of new Set([...this.deps.devices(), ingressDevice]))
         if (present.includes(device)) await this.run('firewall-cmd', [`--zone=${zone}`, `--remove-interface=${device}`])
     })
   }
