@@ -9,6 +9,7 @@ import type { PlannedPromotion } from '#model/data/volume-move.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import type { LossCause } from '#model/monitoring/host-loss.js'
 import { isFenced } from '#model/services/stop-on-disconnect.js'
+import { leaseOf } from '#model/services/task-lease.js'
 import type { Task } from '#model/task.js'
 import { groupsOn, groupWith, type BoundSlot } from '../data/moves/groups.js'
 import { checkAutomaticPromotion, planPromotion } from '../data/moves/promotions.js'
@@ -43,9 +44,12 @@ export function* failOver(tx: WriteTx, nodeId: string, nowMs: number): Steps<Vol
       for (const Name of standby.volumes) fates.set(Name, { ...planned, Name })
       continue
     }
+    const writers = listWriters(tx, standby)
+    // A host that is only cut off gets no more copies out, and takes writes until its fences close.
+    const cutOffMs = Math.max(0, ...writers.map((task) => leaseOf(task)?.durationMs ?? 0))
     const promotion = {
-      writers: listWriters(tx, standby),
-      lossMs: Math.max(planned.lostMs, lossMsOf(standby)),
+      writers,
+      lossMs: Math.max(planned.lostMs, lossMsOf(standby)) + cutOffMs,
       services: planned.services,
     }
     relocateVolumes(tx, planned)

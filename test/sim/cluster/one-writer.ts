@@ -32,7 +32,8 @@ export class OneWriter {
     else if (event.table === 'node' && isUnreachable(event.object))
       for (const { id, spec, jobIteration } of view.tasksByNode(event.object.id)) {
         const { mounts = [], labels = {} } = spec.container ?? {}
-        if (mounts.length === 0 && jobIteration === undefined && !labels[stopOnDisconnectLabel]) this.givenUp.add(id)
+        const hasData = mounts.some(({ type, readOnly }) => type !== 'bind' || !readOnly)
+        if (!hasData && jobIteration === undefined && !labels[stopOnDisconnectLabel]) this.givenUp.add(id)
       }
   }
 

@@ -14,7 +14,7 @@ export interface Observation {
   isDown: boolean
   /** When it last came back. Undefined if it has never stopped. */
   backAfterMs?: number
-  /** The age of the oldest write that a volume of the lost host has, and the one in its place lacks. */
+  /** The time between the first and the last write that a volume of the lost host has, and the one in its place lacks. */
   lostMs?: number
 }
 
@@ -22,9 +22,15 @@ const stepMs = 500
 
 const serviceOf = (containerName: string): string => containerName.split('.')[0] ?? ''
 
-const countReplicas = (cluster: SimCluster): Map<string, number> =>
+/** A host that is cut off from the others still has its clients. */
+export type Failure = 'power cut' | 'partition'
+
+const listOthers = (cluster: SimCluster, lost?: SimHost) =>
+  cluster.containers.all.filter(({ host }) => host !== lost?.name)
+
+const countReplicas = (cluster: SimCluster, lost?: SimHost): Map<string, number> =>
   new Map(
-    [...groupBy(cluster.containers.all, ({ container }) => serviceOf(container.name))].map(([name, all]) => [
+    [...groupBy(listOthers(cluster, lost), ({ container }) => serviceOf(container.name))].map(([name, all]) => [
       name,
       all.length,
     ]),
@@ -39,10 +45,11 @@ export async function runWithWriters(cluster: SimCluster, forMs: number, onStep?
   }
 }
 
-/** Cuts the host's power, and watches the containers. It reads nothing that the managers decide. */
+/** Takes the host away, and watches the containers of the others. It reads nothing that the managers decide. */
 export async function watchOutage(
   cluster: SimCluster,
   host: SimHost,
+  failure: Failure,
   forMs: number,
 ): Promise<Map<string, Observation>> {
   const before = countReplicas(cluster)
@@ -54,10 +61,15 @@ export async function watchOutage(
   )
   const lostVolumes = cluster.containers.all.flatMap((one) => (one.host === host.name ? volumesOf(one.container) : []))
   const lostAtMs = cluster.clock.nowMs()
-  cluster.log.add(`the forecast is put to the test with ${host.name}`)
-  host.kill(true)
+  cluster.log.add(`the forecast is put to the test with a ${failure} of ${host.name}`)
+  if (failure === 'power cut') host.kill(true)
+  else
+    for (const { name } of cluster.hosts.filter((other) => other !== host)) {
+      cluster.wire.cut(host.name, name)
+      cluster.wire.cut(name, host.name)
+    }
   const look = (): void => {
-    const counts = countReplicas(cluster)
+    const counts = countReplicas(cluster, host)
     for (const [name, one] of seen) {
       one.replicas = counts.get(name) ?? 0
       const isDown = one.replicas < (clusterOf(one.service.spec) ? 2 : 1)
@@ -67,10 +79,11 @@ export async function watchOutage(
   }
   look()
   for (let leftMs = forMs; leftMs > 0; leftMs -= stepMs) {
+    for (const one of cluster.containers.all) if (one.host === host.name) cluster.writes.write(one.host, one.container)
     await cluster.run(stepMs)
     look()
   }
-  for (const { host: name, container } of cluster.containers.all) {
+  for (const { host: name, container } of listOthers(cluster, host)) {
     const one = must(seen.get(serviceOf(container.name)), 'nothing is deployed meanwhile')
     const disk = must(
       cluster.hosts.find((other) => other.name === name),
@@ -78,8 +91,9 @@ export async function watchOutage(
     ).volumes.volumes
     for (const volume of volumesOf(container).filter((other) => lostVolumes.includes(other))) {
       const kept = new Set(disk.get(volume))
-      const first = host.volumes.volumes.get(volume)?.find((write) => !kept.has(write))
-      one.lostMs = Math.max(one.lostMs ?? 0, first === undefined ? 0 : lostAtMs - cluster.writes.timeOf(first))
+      const lost = (host.volumes.volumes.get(volume) ?? []).filter((write) => !kept.has(write))
+      const timesMs = lost.map((write) => cluster.writes.timeOf(write))
+      one.lostMs = Math.max(one.lostMs ?? 0, Math.max(lostAtMs, ...timesMs) - Math.min(...timesMs))
     }
   }
   return seen

@@ -17,7 +17,7 @@ import type { SimHost } from '../host.js'
 import { Outside } from '../pairs/outside.js'
 import { epochMs } from '../process.js'
 import { compare } from './compare.js'
-import { runWithWriters, watchOutage } from './outage.js'
+import { runWithWriters, watchOutage, type Failure } from './outage.js'
 import { StackDrawer, type SeededStack } from './stacks.js'
 
 /** Nothing that the forecast does not know of begins after this time. */
@@ -34,10 +34,10 @@ class HostsWithPaths extends Outside {
 }
 
 /**
- * Deploys seeded stacks into a seeded swarm, and cuts the power of some hosts in turn. Throws unless each time that happens
+ * Deploys seeded stacks into a seeded swarm, and takes some hosts away in turn. Throws unless each time that happens
  * which the forecast has said.
  */
-export async function checkForecast(seed: number): Promise<void> {
+export async function checkForecast(seed: number, failure: Failure): Promise<void> {
   const cluster = new SimCluster(seed, process.env['LOSS_LOG'] ? console.log : undefined)
   try {
     const { rng } = cluster
@@ -57,8 +57,9 @@ export async function checkForecast(seed: number): Promise<void> {
     }
     let checked = 0
     for (const host of shuffled(rng, cluster.hosts).slice(0, lossesPerSeed)) {
-      checked += await checkLoss(cluster, stacks, host)
-      host.start()
+      checked += await checkLoss(cluster, stacks, host, failure)
+      if (failure === 'power cut') host.start()
+      else cluster.wire.heal()
       await cluster.until('a leader', 60_000, () => cluster.leader !== undefined)
     }
     if (checked === 0 && stacks.length > 0) throw new Error(`seed ${seed}: no stack has had a forecast`)
@@ -116,7 +117,12 @@ async function readForecast(cluster: SimCluster, stacks: readonly SeededStack[])
 }
 
 /** Returns the number of stacks that had a forecast. */
-async function checkLoss(cluster: SimCluster, stacks: readonly SeededStack[], host: SimHost): Promise<number> {
+async function checkLoss(
+  cluster: SimCluster,
+  stacks: readonly SeededStack[],
+  host: SimHost,
+  failure: Failure,
+): Promise<number> {
   await runWithWriters(cluster, 70_000)
   const forecast = await readForecast(cluster, stacks)
   const passing = [...forecast.values()].flat().flatMap(({ Causes }) => Causes.filter(isPassingCause))
@@ -129,7 +135,7 @@ async function checkLoss(cluster: SimCluster, stacks: readonly SeededStack[], ho
   )
   for (const { name, loss } of said) cluster.log.add(`the forecast for ${name} is ${JSON.stringify(loss)}`)
   const backMs = Math.max(0, ...said.map(({ loss }) => (loss.BackSeconds ?? 0) * 1000))
-  const seen = await watchOutage(cluster, host, Math.max(watchMinMs, backMs + 10_000))
+  const seen = await watchOutage(cluster, host, failure, Math.max(watchMinMs, backMs + 10_000))
   for (const { name, loss } of said) {
     const wrong = compare(loss, name, stacks, seen)
     if (wrong.length > 0)
