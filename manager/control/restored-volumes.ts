@@ -13,6 +13,7 @@ import { mention } from '#model/access/mention.js'
 import { confirmDirectory } from '../data/locations/confirm-directory.js'
 import { groupsOn, groupWith } from '../data/moves/groups.js'
 import { findUncleanTarget } from '../data/moves/takeovers.js'
+import { repeatLostDeployments } from '../data/moves/lost-deployments.js'
 import { relocateVolumes, type MoveDeps } from '../data/moves/transitions.js'
 import { checkMembersMayStop, findMemberTasks } from '../data/rules/member-restores.js'
 import { openVerdicts } from '../data/rules/failover-subjects.js'
@@ -80,6 +81,7 @@ export function recordRestoredVolumes(tx: WriteTx, deps: MoveDeps, restored: Res
   for (const [sourceId, volumes] of planTakeOver(tx, restored)) {
     const isJudged = standbyId === '' && isFailover(tx, sourceId, volumes)
     const move = recordTakeOver(tx, deps, sourceId, { ...restored, volumes }, standbyId)
+    if (isJudged) repeatLostDeployments(tx, move, deps.clock.nowMs())
     const list = isJudged ? openVerdicts(tx, move) : []
     if (list.length > 0) tx.update('volumeMove', { ...move, verdicts: { list } })
   }

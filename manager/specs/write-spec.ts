@@ -49,7 +49,7 @@ export type SpecChange =
   | { cause: 'job-ended'; service: Service; spec: ServiceSpec; owner: Service }
   /** The job of a `pre_start` goes on for a later version of `owner`, which needs the same run. */
   | { cause: 'job-kept'; service: Service; spec: ServiceSpec; owner: Service }
-  /** A dependency was updated. There is nothing to roll back to, so the previous spec stays. */
+  /** A dependency was updated, or a failover has taken the data back. There is nothing to roll back to, so the previous spec stays. */
   | { cause: 'restart'; service: Service; spec: ServiceSpec }
   /** Autoscaling, sleep or a wake. No update starts, and versions and the status of the last update stay. */
   | { cause: 'scale'; service: Service; spec: ServiceSpec }

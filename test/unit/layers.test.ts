@@ -138,7 +138,7 @@ const layers: Record<string, readonly string[]> = {
   'manager/stack-copies/snapshots': [...onStore, 'manager/stacks'],
   'manager/stack-copies/drill': [...onOrchestrator, 'manager/stacks'],
   // A failover chooses among the copies of a volume, and the loops that make those read the state of moves.
-  'manager/data': [...onOrchestrator, 'manager/volume-copies'],
+  'manager/data': [...onOrchestrator, 'manager/specs', 'manager/volume-copies'],
   'manager/volume-copies': [...onOrchestrator, 'manager/data'],
   'manager/volume-copies/restore': [...onOrchestrator, 'manager/data', 'manager/volume-copies', 'manager/control'],
   // It runs the rules of the scheduler and of failovers on a scratch copy of the store.

@@ -14,6 +14,7 @@ import { Availability, NodeState, type Node } from '#model/node.js'
 import { directoryMoveOf, findDirectoryProblem, listUserNames, switchToVolume } from './directory-moves.js'
 import { involves, groupsOn, groupWith } from './groups.js'
 import { outlastsOutage } from './interrupted-failovers.js'
+import { repeatLostDeployments } from './lost-deployments.js'
 import { MovePlanner, planDrain } from './plan.js'
 import { awaitsWriters, followRejoinedSource } from './takeovers.js'
 import { nodeReference } from '../../store/resolve.js'
@@ -124,6 +125,7 @@ export function completePhase(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
   if (move.phase === 'switched' && move.directory !== undefined) return completeDirectoryMove(tx, deps, move)
   if (move.phase === 'switched') {
     const isFailover = move.cause === 'promote' || move.cause === 'auto-promote' || move.cause === 'failover'
+    if (isFailover) repeatLostDeployments(tx, move, nowMs)
     const list = isFailover ? openVerdicts(tx, move) : []
     const ended = { phase: 'done' as const, error: '', endedAtMs: nowMs, uncleanNodeIds: [move.sourceId] }
     return tx.update('volumeMove', { ...move, ...ended, ...(list.length > 0 && { verdicts: { list } }) })

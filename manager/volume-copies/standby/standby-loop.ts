@@ -3,12 +3,15 @@ import { plannedPeriodMsOf } from '#model/data/copy-pace.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import { parseStamp } from '#model/data/volume-stamp.js'
 import { copyOverdueAtMs, type VolumeStandby } from '#model/data/volume-standby.js'
+import { isHelperJob } from '#model/jobs/helper-job.js'
 import { NodeState } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import type { Stack } from '#model/stacks/stack-record.js'
 import { asksForCopies, listWanted, type WantedStandby } from './plan.js'
 import { changeStandby, forgetRemovedNodes, recordUnwanted, recordWanted } from './records.js'
 import { errorFields, StandbyRound, StepError, textLengthMax, workKeyOf, type RoundDeps } from './round.js'
+import { stackOf } from '../../stacks/rules/members.js'
 import { batch } from '../../store/batch.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
@@ -107,6 +110,7 @@ class StandbyLoop implements LoopHandler {
       const { id } = change.object
       if (isThere && asksForCopies(change.object)) this.serviceIds.add(id)
       else this.serviceIds.delete(id)
+      if (!isThere && isHelperJob(change.object.spec)) this.copySoon(stackOf(change.object))
     } else if (change.table === 'node') {
       if (isThere && change.object.description?.copied) this.nodeIds.add(change.object.id)
       else this.nodeIds.delete(change.object.id)
@@ -114,8 +118,20 @@ class StandbyLoop implements LoopHandler {
       if (change.object.phase === change.old?.phase) return
     } else if (change.table === 'volumeLocation') {
       if (isThere && change.object.data?.createdMs !== change.old?.data?.createdMs) this.noteIdentity(change.object)
-    } else return
+    } else {
+      if (change.table === 'stack' && hasJustEnded(change.old, change.object)) this.copySoon(change.object.id)
+      return
+    }
     this.plannedAtMs = -Infinity
+  }
+
+  /** A deployment, a hook or a user's command may have migrated the stack's data. */
+  private copySoon(stack: string | undefined): void {
+    const view = this.deps.store.view()
+    if (stack === undefined || view.count('volumeStandby') === 0) return
+    for (const { serviceId, volume } of view.list('volumeLocation'))
+      if (stackOf(view.get('service', serviceId)) === stack)
+        for (const { id } of view.standbysOfVolume(volume)) this.urgentIds.add(id)
   }
 
   /** A volume that has gone back gets a new identity. Its standby copy can be restored once a round has set it aside. */
@@ -286,6 +302,11 @@ class StandbyLoop implements LoopHandler {
     await sendImages(view, listLeavingSlots(view, group, primaryId, targetId), target, { withHooks: true })
     progress.imageError = ''
   }
+}
+
+function hasJustEnded(old: Stack | undefined, { revisions }: Stack): boolean {
+  const [before, now] = [old?.revisions.at(-1), revisions.at(-1)]
+  return now?.endedAtMs !== undefined && !now.isScaling && now.endedAtMs !== before?.endedAtMs
 }
 
 /** A round is expected to take as long as the one before it. */
