@@ -117,7 +117,9 @@ function describePrice(tx: ReadTx, stack: string, services: readonly Service[]):
   )
   const everyMs = labelled.length > 0 ? Math.min(...labelled) : failoverEveryMs
   const pace =
-    labelled.length > 0 ? `as the label ${CopyLabel.every} says` : 'or less often if that slows the stack down'
+    labelled.length > 0
+      ? `as the label ${CopyLabel.every} says`
+      : 'or up to a minute apart if that slows the stack down'
   const command = `"skep volume promote ${stack}"`
   const fenced = users.filter((service) => wantsAutomaticFailover([{ service }]))
   const manual = users.filter((service) => !fenced.includes(service))

@@ -10,10 +10,6 @@ import { findDeployedSinceMs } from './removed-stacks.js'
 import { isRegular, listSnapshots } from './snapshots.js'
 
 export const hourMs = 3_600_000
-/** Snapshots by the clock pause a stack for at most this long in an hour, unless they come only once a day. */
-const pauseInAnHourMs = 1_000
-/** An attempt may copy and pause for long before it fails. */
-const hoursAfterFailure = 6
 
 export function wantsHourlySnapshots(tx: ReadTx, stack: string): boolean {
   const services = listSavedServices(tx, stack)
@@ -21,7 +17,7 @@ export function wantsHourlySnapshots(tx: ReadTx, stack: string): boolean {
   return services.length > 0 && !isOff && !sealOf(tx, stack)
 }
 
-/** The newest snapshot that says how the next will fare. One that is dated in the future says nothing. */
+/** The newest snapshot from which the next hour counts. One that is dated in the future does not count. */
 export function findLastAttempt(tx: ReadTx, stack: string, nowMs: number): StackSnapshot | undefined {
   const isFailedHourly = ({ cause, state }: StackSnapshot): boolean => cause === 'hourly' && state === 'failed'
   return listSnapshots(tx, stack).findLast(
@@ -29,15 +25,10 @@ export function findLastAttempt(tx: ReadTx, stack: string, nowMs: number): Stack
   )
 }
 
-export function countHoursAfter(last: StackSnapshot | undefined): number {
-  if (last?.state === 'failed') return hoursAfterFailure
-  return Math.min(24, Math.max(1, Math.ceil((last?.pauseMs ?? 0) / pauseInAnHourMs)))
-}
-
 /** The earliest time for the stack's next snapshot by the clock. */
 export function findHourlyDueMs(tx: ReadTx, stack: string, nowMs: number): number {
   const last = findLastAttempt(tx, stack, nowMs)
   const deployedMs = findDeployedSinceMs(tx, stack)
   const sinceMs = last?.description.timeMs ?? (deployedMs <= nowMs ? deployedMs : -Infinity)
-  return sinceMs + countHoursAfter(last) * hourMs
+  return sinceMs + hourMs
 }

@@ -6,7 +6,7 @@ import { sealOf } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 import { listLastingObstacles } from './snapshot-check.js'
 import { describeForSnapshot, listGaps, listSnapshotData, mayHaveData } from './snapshot-contents.js'
-import { countHoursAfter, findLastAttempt, wantsHourlySnapshots } from './snapshot-schedule.js'
+import { wantsHourlySnapshots } from './snapshot-schedule.js'
 import { isRegular, listSnapshots } from './snapshots.js'
 
 const timeOf = ({ description }: StackSnapshot): string => new Date(description.timeMs).toISOString()
@@ -22,7 +22,7 @@ function listLostHosts(tx: ReadTx, { description }: StackSnapshot): string[] {
 }
 
 /** Undefined for a stack that neither has snapshots, nor gets them by itself. */
-export function summarizeUndo(tx: ReadTx, stack: string, nowMs: number): UndoSummary | undefined {
+export function summarizeUndo(tx: ReadTx, stack: string): UndoSummary | undefined {
   const ended = listSnapshots(tx, stack).filter((one) => isRegular(one) && one.state !== 'taking')
   const kept = ended.filter(({ state }) => state === 'kept')
   const [newest, last] = [kept.at(-1), ended.at(-1)]
@@ -32,15 +32,12 @@ export function summarizeUndo(tx: ReadTx, stack: string, nowMs: number): UndoSum
   const data = listSnapshotData(tx, stack)
   const getsSome = !sealOf(tx, stack) && data.included.length > 0
   if (!newest && !getsSome) return undefined
-  const attempt = findLastAttempt(tx, stack, nowMs)
   const [obstacle] = getsSome ? listLastingObstacles(tx, describeForSnapshot(tx, stack, data), data.included) : []
-  const hours = mayHaveData(data) && wantsHourlySnapshots(tx, stack) ? countHoursAfter(attempt) : 0
   return {
     Snapshots: usable.length,
     ...(from && to && { OldestTime: timeOf(from), NewestTime: timeOf(to) }),
     ...(hosts.length > 0 && { OutOfReach: { Snapshots: kept.length - usable.length, Hosts: hosts } }),
-    EveryHours: hours,
-    ...(hours > 1 && attempt?.state === 'kept' && { PauseMs: Math.round(attempt.pauseMs) }),
+    EveryHours: mayHaveData(data) && wantsHourlySnapshots(tx, stack) ? 1 : 0,
     ...(last && last !== newest && { Error: last.error }),
     ...(obstacle !== undefined && { Obstacle: obstacle }),
     Lacks: [...new Set(listGaps(tx, newest?.description.leftOut ?? []).map(({ source }) => source))],

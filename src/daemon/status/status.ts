@@ -180,7 +180,7 @@ async function describeSubjects(
     const rows = services.flatMap((one) => [...(data.get(one.spec.name) ?? []), ...listOtherData(view, one)])
     const owner = services[0] && backupOwnerOf(services[0].spec)
     const Backup = owner && summarizeBackups(view, owner, services, deps.clock.nowMs())
-    const Undo = Kind === 'stack' && summarizeUndo(view, Name, deps.clock.nowMs())
+    const Undo = Kind === 'stack' && summarizeUndo(view, Name)
     const losses = services[0] && forecast.get(subjectKeyOf(services[0]))
     const stopped = services.filter(isStopped).map(({ spec }) => spec.name)
     const Stopped = stopped.length > 0 && { Services: stopped.sort(), IsWhole: stopped.length === services.length }

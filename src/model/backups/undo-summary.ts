@@ -1,4 +1,3 @@
-import { humanDuration } from '#base/human-duration.js'
 import { listSome } from '#base/list-some.js'
 import type { Tone } from '../monitoring/health.js'
 import { describeDay } from './backup-summary.js'
@@ -12,10 +11,8 @@ export interface UndoSummary {
   /** Both are absent without a snapshot. */
   OldestTime?: string
   NewestTime?: string
-  /** The hours from one snapshot by the clock to the next. It is 0 if they are off. */
+  /** 1, or 0 if the hourly snapshots are off. */
   EveryHours: number
-  /** The pause that makes them rarer than hourly. */
-  PauseMs?: number
   /** Why the last snapshot has failed, or is gone. */
   Error?: string
   /** Why no snapshot can be taken at present. */
@@ -28,16 +25,13 @@ const count = (snapshots: number): string => `${snapshots} snapshot${snapshots =
 
 /** The first line continues the word "undo". */
 export function describeUndo(summary: UndoSummary, nowMs: number): { tone: Tone; text: string }[] {
-  const { Snapshots, OutOfReach, OldestTime, EveryHours, PauseMs, Error: error, Obstacle, Lacks } = summary
+  const { Snapshots, OutOfReach, OldestTime, EveryHours, Error: error, Obstacle, Lacks } = summary
   const since =
     OldestTime &&
     `${describeDay(OldestTime, nowMs).replace(/^on /, '')} at ${new Date(OldestTime).toTimeString().slice(0, 5)}`
   const reach = since ? `back to ${since}, by ${count(Snapshots)}` : `no snapshot ${OutOfReach ? 'at present' : 'yet'}`
-  const every = `every ${humanDuration(EveryHours * 3_600_000)}`
   const warnings = [
     OutOfReach && `${count(OutOfReach.Snapshots)} cannot be restored without ${listSome(OutOfReach.Hosts)}`,
-    PauseMs !== undefined &&
-      `snapshots come only ${every}, because each pauses the stack for ${(PauseMs / 1000).toFixed(1)} s`,
     error !== undefined && `the last snapshot is missing: ${error}`,
     Obstacle !== undefined && `no new snapshot can be taken, because ${Obstacle}`,
     Lacks.length > 0 && `the newest snapshot lacks ${listSome(Lacks)}`,

@@ -1,10 +1,11 @@
 /* How often standby copies really come. Unless a label says how often, that depends on what they cost. */
-import { copyEveryMaxMs } from './copy-labels.js'
 import type { CopyPace, VolumeStandby } from './volume-standby.js'
 
 type Paced = Pick<VolumeStandby, 'everyMs' | 'isPaced' | 'last'>
 
-/** The promise is a tenth. The rest is for rounds that cost more than the one before. */
+/** Whatever the rounds cost, they come at least so often. Slower ones are behind. */
+export const pacedPeriodMaxMs = 60_000
+/** The aim is a tenth. The rest is for rounds that cost more than the one before. */
 const costShareMax = 0.08
 /** While a round reads and writes beside them, tasks lose about this share of their speed. */
 const slowdown = 0.75
@@ -30,7 +31,7 @@ export function paceAfter(
 export function plannedPeriodMsOf({ everyMs, isPaced, last }: Paced): number {
   const [lastMs = 0, ...earlierMs] = (isPaced && last?.pace.costsMs.toReversed()) || []
   const affordableMs = Math.min(lastMs, growthMax * Math.max(0, ...earlierMs)) / costShareMax
-  return Math.max(everyMs, Math.min(copyEveryMaxMs, toWholeSeconds(affordableMs)))
+  return Math.max(everyMs, Math.min(pacedPeriodMaxMs, toWholeSeconds(affordableMs)))
 }
 
 /** The time between two copies as it is now. After a slow round, the leader rests for half of `everyMs`. */

@@ -1,6 +1,6 @@
 import type { NodeId } from '../ids.js'
 import type { Meta } from '../object.js'
-import { periodMsOf } from './copy-pace.js'
+import { pacedPeriodMaxMs, periodMsOf } from './copy-pace.js'
 
 /** The standby copy of local volumes. Volumes that one task uses share a record, and are copied as of one moment. */
 export interface VolumeStandby {
@@ -109,7 +109,7 @@ export function copyOverdueAtMs(record: VolumeStandby): number {
   return (record.last?.momentMs ?? record.meta.createdAtMs) + 2 * promisedPeriodMsOf(record) + overdueGraceMs
 }
 
-/** The time between two copies that a label gives, or else the one that their cost allows. */
+/** The time between two copies that a label gives, or else the one that their cost allows, up to a limit. */
 export function promisedPeriodMsOf(record: VolumeStandby): number {
-  return record.isPaced ? periodMsOf(record) : record.everyMs
+  return record.isPaced ? Math.min(periodMsOf(record), pacedPeriodMaxMs) : record.everyMs
 }

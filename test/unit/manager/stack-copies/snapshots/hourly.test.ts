@@ -22,7 +22,7 @@ async function passHours(world: World, hours: number, { writes = true } = {}): P
 }
 
 function showUndo({ store, manager: { clock } }: World): string {
-  const summary = summarizeUndo(store.view(), 'shop', clock.nowMs())
+  const summary = summarizeUndo(store.view(), 'shop')
   return summary
     ? describeUndo(summary, clock.nowMs())
         .map(({ text }) => text)
@@ -86,25 +86,25 @@ describe('the hourly snapshots of a stack', () => {
     assert.equal(world.countOnNodes(), world.snapshots().length)
   })
 
-  it('come less often if they pause the stack for long, which the status says', async () => {
+  it('come each hour, also if they pause the stack for long', async () => {
     await using world = await start()
     world.hooks.finishKeep = async (nodeId) => {
       const [keptId = ''] = world.nodes.get(nodeId)?.attempts.keys() ?? []
       return { result: { ...world.nodes.get(nodeId)?.answer('finishKeep', { keptId }), pauseMs: 3_400 } }
     }
-    await passHours(world, 4)
-    assert.deepEqual(causes(world), ['hourly kept'])
-    assert.match(showUndo(world), /snapshots come only every 4 hours, because each pauses the stack for 3.4 s/)
-    await passHours(world, 1)
-    assert.equal(causes(world).length, 2)
+    await passHours(world, 3)
+    assert.deepEqual(causes(world), ['hourly kept', 'hourly kept', 'hourly kept'])
   })
 
-  it('rest after a failure, which the status names', async () => {
+  it('are tried again an hour after a failure, which the status names', async () => {
     await using world = await start()
     world.hooks.prepareKeep = () => Promise.reject(conflict('the disk is too full for a snapshot'))
-    await passHours(world, 3)
+    await passHours(world, 1)
     assert.deepEqual(causes(world), ['hourly failed'])
     assert.match(showUndo(world), /^no snapshot yet\nthe last snapshot is missing: on n\d, the disk is too full/)
+    delete world.hooks.prepareKeep
+    await passHours(world, 1)
+    assert.equal(causes(world).at(-1), 'hourly kept')
   })
 
   it('give way to a deployment', async () => {

@@ -22,9 +22,9 @@ describe('the period of standby copies after some rounds', () => {
     assert.deepEqual(figuresAfter([cheap, cheap, cheap, costly]), [15_000, 21_000])
   })
 
-  it('pays for each round that is costly again, unless a label gives it', () => {
-    assert.deepEqual(figuresAfter([costly, costly, costly]), [77_000, 83_000])
-    assert.deepEqual(figuresAfter([cheap, costly, cheap, costly]), [77_000, 83_000])
+  it('pays for each round that is costly again, up to a minute, unless a label gives it', () => {
+    assert.deepEqual(figuresAfter([costly, costly, costly]), [60_000, 66_000])
+    assert.deepEqual(figuresAfter([cheap, costly, cheap, costly]), [60_000, 66_000])
     assert.deepEqual(figuresAfter([costly, costly, costly], false), [15_000, 21_000])
   })
 })
@@ -53,15 +53,24 @@ describe('the rounds of x-failover', () => {
     slowDown()
     await standby.pass(40_000)
     standby.replaceLeader()
-    assert.equal(await countRounds(155_000), 2)
+    assert.equal(await countRounds(120_000), 2)
     const { store, clock } = standby.swarm.manager
     const { State, Every } = standbyStatusOf(standby.record, false, clock.nowMs()).status
-    assert.deepEqual([State, Every, freezeFaults(store.view())], ['ok', '1m15s', []])
+    assert.deepEqual([State, Every, freezeFaults(store.view())], ['ok', '1m', []])
     assert.ok(!standby.events.includes('overdue'))
 
     standby.stepsMs.clear()
     await standby.pass(80_000)
     assert.equal(await countRounds(60_000), 6)
+  }).timeout(60_000)
+
+  it('are overdue if each takes minutes', async () => {
+    await standby.deploy({ ...withLabels({}), labels })
+    standby.transfersMs.set(standby.record.id, 100_000)
+    await standby.pass(250_000)
+    standby.events.length = 0
+    await standby.pass(110_000)
+    assert.ok(standby.events.includes('overdue'))
   }).timeout(60_000)
 
   it('copy a new volume of the stack at once, also while they come seldom', async () => {
