@@ -147,6 +147,7 @@ export const operations: Record<Operation, Scene> = {
   snapshot: {
     partOf: 'deployment',
     async start(shop) {
+      shop.insistsOnSnapshot = true
       await shop.call((control) => shop.deploy(control, { db: toNew(shop) }))
       return whenTrue(() => shop.runs('db', 'new'))
     },

@@ -35,6 +35,7 @@ const waitMaxMs = 240_000
 /** The stack of the pairs: `db` has the data, activities change `web`, and operations change `app`. */
 export class Shop {
   /** Called after each event. */
+  insistsOnSnapshot = false
   onEvent: (view: ReadTx) => void = () => undefined
   private lastView: ReadTx | undefined
 
@@ -119,7 +120,7 @@ export class Shop {
   agreeTo(control: Control, request: Partial<ChangeRequest>, actor?: Actor): (thrown: unknown) => Promise<ApplyResult> {
     return async (thrown) => {
       const isRecovering = listActivities(this.view, { stack }, ['recovery']).length > 0
-      if (errorCodeOf(thrown) !== 'needs-consent' || !isRecovering) throw thrown
+      if (errorCodeOf(thrown) !== 'needs-consent' || !isRecovering || this.insistsOnSnapshot) throw thrown
       const whole = { ...emptyChangeRequest(), ...request }
       return control.apply(whole, (await control.plan(whole, actor)).id, actor)
     }
