@@ -78,7 +78,10 @@ const subnetsOf = ({ ipam }: NetworkSpec): string => (ipam?.configs ?? []).map((
 
 /** A sentence for each setting of `earlier` that `narrowNetwork` has not taken. */
 export function describeKeptSettings(spec: NetworkSpec, earlier: NetworkSpec): string[] {
-  return listNetworkDifferences({ spec: withDefaultEncryption(spec) }, isBridged(spec) ? withBridged(earlier, true) : earlier).map(
+  return listNetworkDifferences(
+    { spec: withDefaultEncryption(spec) },
+    isBridged(spec) ? withBridged(earlier, true) : earlier,
+  ).map(
     (setting) => `network ${spec.name} does not go back to "${setting}", which would open it. For that, deploy a file`,
   )
 }

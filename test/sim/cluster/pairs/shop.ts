@@ -34,8 +34,8 @@ const waitMaxMs = 240_000
 
 /** The stack of the pairs: `db` has the data, activities change `web`, and operations change `app`. */
 export class Shop {
-  /** Called after each event. */
   insistsOnSnapshot = false
+  /** Called after each event. */
   onEvent: (view: ReadTx) => void = () => undefined
   private lastView: ReadTx | undefined
 

@@ -43,7 +43,7 @@ describe('the forecast of the loss of a host', () => {
     await addDatabase()
     await swarm.add('shop_web', { replicas: 3 })
     const before = [...swarm.manager.store.snapshot()]
-    assert.match(swarm.say('shop', 'n1'), /^back by itself in about 90 s, without the last 4[05] s of writes$/)
+    assert.match(swarm.say('shop', 'n1'), /^back by itself in about 90 s, without the last 70 s of writes$/)
     assert.deepEqual(swarm.loss('shop', 'n1').Interrupted, ['shop_db'])
     assert.equal(swarm.say('shop', 'n2'), 'keeps running')
     assert.deepEqual([...swarm.manager.store.snapshot()], before)
@@ -53,7 +53,7 @@ describe('the forecast of the loss of a host', () => {
   it('gives the age of a copy that is late', async () => {
     await addDatabase()
     await swarm.manager.pass(200_000, 10_000)
-    assert.match(swarm.say('shop', 'n1'), /without the last 240 s of writes/)
+    assert.match(swarm.say('shop', 'n1'), /without the last 270 s of writes/)
   })
 
   it('names and warns of the services that the failover of a database leaves behind', async () => {

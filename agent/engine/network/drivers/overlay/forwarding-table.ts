@@ -48,7 +48,7 @@ export class ForwardingTable {
   /** Takes over this host's endpoints from the table of another VXLAN device. Throws the kernel's error. */
   copyLocals(other: ForwardingTable): void {
     for (const [key, endpoint] of other.locals) this.setLocal(key, endpoint)
-}
+  }
 
   hasLocal(key: string): boolean {
     return this.locals.has(key)

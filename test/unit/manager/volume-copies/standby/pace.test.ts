@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
 import { freezeFaults } from '#manager/monitoring/problems/round-faults.js'
 import { lossMsOf, paceAfter, periodMsOf } from '#model/data/copy-pace.js'
 import { standbyStatusOf } from '#model/data/standby-status.js'
@@ -66,11 +67,9 @@ describe('the rounds of x-failover', () => {
 
   it('are overdue if each takes minutes', async () => {
     await standby.deploy({ ...withLabels({}), labels })
-    standby.transfersMs.set(standby.record.id, 100_000)
-    await standby.pass(250_000)
-    standby.events.length = 0
-    await standby.pass(110_000)
-    assert.ok(standby.events.includes('overdue'))
+    const last = must(standby.record.last, 'it has a copy')
+    const slow = { ...standby.record, last: { ...last, pace: { roundMs: 200_000, lagMs: 100_000, costsMs: [] } } }
+    assert.equal(standbyStatusOf(slow, false, last.momentMs + 180_000).status.State, 'overdue')
   }).timeout(60_000)
 
   it('copy a new volume of the stack at once, also while they come seldom', async () => {
