@@ -42,7 +42,7 @@ export function describeFailover(before: ReadTx, after: ReadTx, stack: string | 
   if (services.length === 0) {
     return [
       ...(old.length > 0
-        ? [`x-failover is off, so ${stack} keeps only the standby copies and fences that its labels ask for.`]
+        ? [`x-failover is off, so ${stack} fails over by itself only where its labels ask for that.`]
         : []),
       ...ifChanged(describeLabelPrice(before, stack), describeLabelPrice(after, stack)),
       ...ifChanged(describeLabelGap(before, stack), describeLabelGap(after, stack)),

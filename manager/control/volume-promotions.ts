@@ -70,7 +70,7 @@ function findStandbyId(tx: ReadTx, { volume, source }: PromotionRequest): string
   if (standby) return standby.id
   if (membersOf(tx, volume, 'service').length > 0)
     throw notFound(
-      `stack ${volume} has no standby copy${source ? ` of a volume of ${source}` : ''}, which "x-failover" in its Compose file asks for. "skep restore ${volume}" lists its backups`,
+      `stack ${volume} has no standby copy${source ? ` of a volume of ${source}` : ''}. "skep restore ${volume}" lists its backups`,
     )
   throw notFound(
     `volume ${volume} has no standby copy, which "--copies 2" asks for: check the name, or use a backup with ${commandToRestoreElsewhere(volume)}`,

@@ -12,14 +12,14 @@ export const stackFailover: Shape<unknown> = {
   ...volumeBackup,
   schema: () => ({
     description:
-      "With true, the stack's data has a standby copy, and fails over by itself. With manual, it waits for a command.",
+      'With true, the stack fails over to its standby copy by itself. With manual, it waits for a command. With false, it has no such copy.',
     type: anyType,
   }),
 }
 
 export const volumeFailover: Shape<unknown> = {
   ...volumeBackup,
-  schema: () => ({ description: "With false, the file's x-failover leaves the volume out.", type: anyType }),
+  schema: () => ({ description: 'With false, the volume has no standby copy.', type: anyType }),
 }
 
 /** The file with the labels for which its keys `x-failover` stand. Throws `invalid` for a wrong value. */
@@ -27,9 +27,13 @@ export function withFailoverLabels<File extends ComposeFile>(file: File): File {
   const mode = readMode(file['x-failover'], 'x-failover', 'true, manual or false')
   const volumes = Object.entries(file.volumes ?? {})
   const leftOut = volumes.flatMap(([name, volume]) => (isLeftOut(name, volume) ? name : []))
-  if (mode === undefined || mode === 'off') return file
-  const labelled = withServiceLabels(file, () => ({ [failoverSettings.mode.label]: mode }))
-  const counted = volumes.map(([name, volume]) => [name, withCopies(volume, leftOut.includes(name))] as const)
+  if (mode === undefined && leftOut.length === 0) return file
+  const labelled = mode ? withServiceLabels(file, () => ({ [failoverSettings.mode.label]: mode })) : file
+  const isOn = mode === 'auto' || mode === 'manual'
+  const counted = volumes.map(([name, volume]) => {
+    const isOff = leftOut.includes(name)
+    return [name, isOn || isOff ? withCopies(volume, isOff) : volume] as const
+  })
   return { ...labelled, ...(file.volumes && { volumes: Object.fromEntries(counted) }) }
 }
 

@@ -56,6 +56,7 @@ export class VolumeTransfers {
 
   begin(describeAgain: () => void): void {
     this.moves.begin()
+    this.standbys.begin()
     this.copiedVolumes.begin(describeAgain)
   }
 

@@ -12,7 +12,7 @@ import type { KeptRoom } from '#engine/volume/kept/kept-room.js'
 import type { WatchedSource } from '#engine/volume/packed/kept-watches.js'
 import { findRoomToKeep, fitsInto, NoRoomError } from '#engine/volume/room.js'
 import { canClone } from '#engine/volume/tree-clone.js'
-import { quickInodesMax, sumSizes, surveyTree, type TreeSize, type TreeTotals } from '#engine/volume/tree-size.js'
+import { quickInodesMax, surveyTree, type TreeSize, type TreeTotals } from '#engine/volume/tree-size.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import type { KeepSelection, SkippedSource } from '#model/backups/backup-jobs.js'
@@ -126,9 +126,8 @@ export async function ensureRoomToKeep(
 }
 
 /** The room that a new snapshot has once these snapshots, and the removed volumes that were used briefly, are deleted. */
-export async function measureRoomToKeep(room: KeptRoom, expendableIds: readonly string[]): Promise<TreeSize> {
-  const { root } = room.store
-  return sumSizes([await findRoomToKeep(root), (await room.measure(root, isExpendable(expendableIds))).atLeast])
+export function measureRoomToKeep(room: KeptRoom, expendableIds: readonly string[]): Promise<TreeSize> {
+  return room.measureForCopy(room.store.root, isExpendable(expendableIds))
 }
 
 function isExpendable(ids: readonly string[]): (set: KeptRecord) => boolean {

@@ -4,14 +4,16 @@ import { withTimeout } from '#base/clock.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { versionText } from '#engine/volume/capture/send-copy.js'
+import { NoRoomError } from '#engine/volume/room.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { stepAnswerWithinMs } from '#model/data/volume-move-steps.js'
 import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
 import { count, flag, fraction, listOf, mapOf, shape, text } from '#model/schema/json-check.js'
 import { answerWaitMaxMs } from '#model/questions/question.js'
 import { StandbyCopies, standbyFolder } from './standby-copies.js'
-import { momentService, type CopyDetails, type StandbyDeps } from './standby-deps.js'
+import { momentService, originalsService, type CopyDetails, type StandbyDeps } from './standby-deps.js'
 import { StandbySource } from './standby-source.js'
+import { YieldingCopies, type Yielding } from './yielding-copies.js'
 
 const copyDetails = listOf(
   shape<Partial<CopyDetails>>({
@@ -44,14 +46,23 @@ export class NodeStandbys {
   private readonly jobs = new Map<string, Job>()
   private readonly copies = new Map<string, StandbyCopies>()
   private readonly turns = new KeyedSequencer()
+  private readonly yielding: YieldingCopies
 
   constructor(private readonly deps: StandbyDeps) {
     this.source = new StandbySource(deps)
     deps.peers.serve(momentService, (call) => this.source.serve(call))
+    deps.peers.serve(originalsService, (call) => this.source.confirmOriginals(call))
+    this.yielding = new YieldingCopies(deps, () => this.listYielding())
+  }
+
+  begin(): void {
+    for (const { key } of this.deps.records.list()) this.copiesOf(key)
+    this.yielding.start()
   }
 
   /** Stops all copying. The copies stay for the next daemon. */
   async end(): Promise<void> {
+    this.yielding.stop()
     const jobs = [...this.jobs.values()]
     this.jobs.clear()
     for (const job of jobs) job.cancel.abort(unavailable('the node is stopping'))
@@ -100,6 +111,7 @@ export class NodeStandbys {
       if (isRunning) return { isDone: false }
       throw thrown
     } finally {
+      this.yielding.watch()
       if (!isRunning && this.jobs.get(step.standbyId) === job) this.jobs.delete(step.standbyId)
     }
   }
@@ -124,8 +136,10 @@ export class NodeStandbys {
     if (step.step === 'capture') return this.source.capture(step, signal)
     if (step.step === 'release') return this.source.release(standbyId, step.roundId).then(() => ({}))
     const copies = this.copiesOf(standbyId)
-    if (step.step === 'prepare') await copies.prepare(step.roundId, signal)
-    else if (step.step === 'receive') await copies.receive({ ...step, details: readDetails(step.details) }, signal)
+    if (step.step === 'prepare') {
+      copies.isDefault = step.isDefault === true
+      await copies.prepare(step.roundId, signal)
+    } else if (step.step === 'receive') await copies.receive({ ...step, details: readDetails(step.details) }, signal)
     else if (step.step === 'adopt') return { digests: await copies.adopt(step.moveId), kept: copies.listKept() }
     else if (step.step === 'discard') {
       const kept = await copies.discard(step.originals)
@@ -135,6 +149,25 @@ export class NodeStandbys {
     const mismatch = copies.describeMismatch()
     const stamps = step.step === 'prepare' && this.listStamps(standbyId)
     return { kept: copies.listKept(), ...stamps, ...(mismatch !== undefined && { mismatch }) }
+  }
+
+  /** The copies that only save work come before those that outlive a host. */
+  private listYielding(): Yielding[] {
+    const instead = (id: string, drop: () => Promise<void>) => (): Promise<void> => {
+      this.jobs.get(id)?.cancel.abort(new NoRoomError('the copy has given its room to other data'))
+      return this.turns.run(id, drop)
+    }
+    const ofStandby = (which: 'good' | 'spare'): Yielding[] =>
+      [...this.copies].flatMap(([id, copies]) => {
+        const size = copies.isDefault ? copies.measure(which) : undefined
+        const drop = (): Promise<void> => (which === 'good' ? copies.dropGood() : copies.dropSpare())
+        return size ? { size, giveUp: instead(id, drop) } : []
+      })
+    const ofPrimary = [...this.source.yielding].map(([id, size]) => ({
+      size,
+      giveUp: instead(id, () => this.source.dropLocalCopy(id)),
+    }))
+    return [...ofStandby('spare'), ...ofPrimary, ...ofStandby('good')]
   }
 
   private listStamps(standbyId: string): Pick<Result, 'stamps'> {

@@ -2,23 +2,27 @@ import { existsSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { anySignal } from '#base/abort.js'
+import { TimeLimit } from '#base/clock.js'
 import { conflict, invalid, notFound, unavailable } from '#base/errors.js'
 import { removeCopies, removeOtherCopies } from '#engine/volume/capture/subvolumes.js'
-import { hasRoom, makeRoom, NoRoomError, watchRoom } from '#engine/volume/room.js'
+import { hasRoom, makeRoom, NoRoomError, watchRoom, type Claim } from '#engine/volume/room.js'
 import { checkRsync } from '#engine/volume/rsync.js'
 import { canClone } from '#engine/volume/tree-clone.js'
 import { isEmptyFolder, measureTree, quickInodesMax, sumSizes, type TreeSize } from '#engine/volume/tree-size.js'
+import { removalKeptForMs } from '#model/backups/stack-snapshot.js'
 import { asideName, keptAsideLabel } from '#model/data/kept-volume.js'
 import type { StandbyReport, VolumeMark } from '#model/data/volume-standby-steps.js'
 import { digestSmallVolumes } from './adoption-digests.js'
 import { SpareVolume } from './spare-volume.js'
 import {
   momentService,
+  originalsService,
   type CopyDetails,
   type CopyRecord,
   type Generation,
   type GenerationName,
   type MomentRequest,
+  type OriginalsRequest,
   type StandbyDeps,
 } from './standby-deps.js'
 
@@ -26,6 +30,8 @@ import {
 export const standbyFolder = '.standby'
 /** Beside the generations: the btrfs snapshots of each volume that the next round builds on. */
 const receivedFolder = 'received'
+
+const confirmTimeoutMs = 10_000
 
 export interface Incoming {
   roundId: string
@@ -44,6 +50,8 @@ export interface Incoming {
  * before that, which first catches up.
  */
 export class StandbyCopies {
+  /** As of the last round that has begun. See `VolumeStandby`. */
+  isDefault: boolean
   private prepared: { roundId: string; timeMs: number; canShare: boolean } | undefined
   /** By volume. */
   private readonly spares = new Map<string, SpareVolume>()
@@ -51,7 +59,16 @@ export class StandbyCopies {
   constructor(
     private readonly deps: StandbyDeps,
     private readonly id: string,
-  ) {}
+  ) {
+    this.isDefault = this.record.good?.isDefault === true
+  }
+
+  /** The room of the generation. Undefined if the node does not have it. */
+  measure(which: 'good' | 'spare'): TreeSize | undefined {
+    const { good } = this.record
+    const isThere = which === 'good' ? good !== undefined : existsSync(this.pathOf(this.spare))
+    return isThere ? sumSizes(good?.volumes ?? []) : undefined
+  }
 
   async prepare(roundId: string, signal: AbortSignal): Promise<void> {
     const { environment, clock } = this.deps
@@ -84,6 +101,7 @@ export class StandbyCopies {
       momentMs: prepared.timeMs + incoming.afterMs,
       roundId,
       primaryId,
+      ...(this.isDefault && { isDefault: true }),
     }
     const others = originals.filter(({ name }) => !details.some((volume) => volume.name === name))
     // Otherwise each rollback would leave another copy of the volume on this disk, for good.
@@ -107,6 +125,28 @@ export class StandbyCopies {
     const kept = this.listKept()
     if (kept.length === 0) await this.deps.records.delete(this.id)
     return kept
+  }
+
+  async dropSpare(): Promise<void> {
+    this.prepared = undefined
+    for (const folder of [this.spare, receivedFolder]) await this.remove(folder)
+  }
+
+  /** Throws unless the primary confirms its volumes, because after its loss this is the only copy. */
+  async dropGood(): Promise<void> {
+    const { good, adoption } = this.record
+    if (!good || adoption?.isDone === false) return
+    const filled = good.volumes.filter(({ isEmpty }) => !isEmpty)
+    const volumes = filled.map(({ name, createdMs }) => ({ name, createdMs }))
+    const request: OriginalsRequest = { standbyId: this.id, volumes }
+    using limit = new TimeLimit(this.deps.clock, confirmTimeoutMs, () => unavailable('the primary does not answer'))
+    const call = { nodeId: good.primaryId ?? '', service: originalsService, request }
+    const stream = await this.deps.peers.open(call, limit.signal)
+    stream
+      .on('error', () => undefined)
+      .end()
+      .resume()
+    await this.discard(filled)
   }
 
   describe(): NonNullable<StandbyReport['copy']> {
@@ -149,8 +189,13 @@ export class StandbyCopies {
     const { leaving, ...rest } = this.record
     if (leaving) {
       const kept = leaving.volumes.map(({ name }) => asideName(name, leaving.roundId))
-      for (const { name } of leaving.volumes.filter((volume) => this.has(leaving, volume.name)))
-        await volumes.adopt(asideName(name, leaving.roundId), this.sourceOf(leaving, name), { [keptAsideLabel]: name })
+      // Nobody has asked for a default copy, so it stays only as long as a removed volume.
+      const untilMs = leaving.isDefault ? clock.nowMs() + removalKeptForMs : undefined
+      for (const { name } of leaving.volumes.filter((volume) => this.has(leaving, volume.name))) {
+        const [aside, from] = [asideName(name, leaving.roundId), this.sourceOf(leaving, name)]
+        const expiry = untilMs === undefined ? {} : { keptAside: { name, untilMs } }
+        await volumes.adopt(aside, from, { [keptAsideLabel]: name }, undefined, expiry)
+      }
       await this.save({ ...rest, kept: [...this.listKept(), ...kept] })
     }
     const { good, adoption, kept } = this.record
@@ -193,7 +238,7 @@ export class StandbyCopies {
       await fill(guarded)
     } catch (thrown) {
       const cause: unknown = room.signal.aborted ? room.signal.reason : thrown
-      if (cause instanceof NoRoomError) for (const folder of [this.spare, receivedFolder]) await this.remove(folder)
+      if (cause instanceof NoRoomError) await this.dropSpare()
       throw cause
     }
   }
@@ -206,7 +251,7 @@ export class StandbyCopies {
     const missing = good.volumes.filter(
       ({ name }) => this.has(good, name) && !existsSync(this.pathOf(this.spare, name)),
     )
-    if (!canShare) await makeRoom(this.pathOf(), sumSizes(missing))
+    if (!canShare) await makeRoom(this.pathOf(), sumSizes(missing), this.claim)
     for (const { name, version } of good.volumes.filter((volume) => this.has(good, volume.name))) {
       const [from, to] = [this.pathOf(good.name, name, '_data'), this.pathOf(this.spare, name, '_data')]
       await this.spareOf(name).catchUp(from, to, version, signal)
@@ -225,10 +270,8 @@ export class StandbyCopies {
     const [wanted, present] = [sumSizes(details), await this.measureSpare(details, signal)]
     // A first copy is of little use if no second one fits beside it.
     const count = canShare || this.record.good ? 1 : 2
-    await makeRoom(this.pathOf(), {
-      bytes: count * wanted.bytes - present.bytes,
-      inodes: count * wanted.inodes - present.inodes,
-    })
+    const added = { bytes: count * wanted.bytes - present.bytes, inodes: count * wanted.inodes - present.inodes }
+    await makeRoom(this.pathOf(), added, this.claim)
     for (const volume of details) {
       const request: MomentRequest = { standbyId: this.id, roundId, volume: volume.name }
       await this.spareOf(volume.name).receive(volume, {
@@ -293,6 +336,10 @@ export class StandbyCopies {
 
   private get record(): CopyRecord {
     return this.deps.records.get(this.id) ?? { kept: [] }
+  }
+
+  private get claim(): Claim {
+    return this.isDefault ? 'yielding' : 'copy'
   }
 
   private get spare(): GenerationName {

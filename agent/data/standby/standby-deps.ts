@@ -29,6 +29,8 @@ export interface Generation {
   momentMs: number
   roundId: string
   primaryId?: string
+  /** See `VolumeStandby`. */
+  isDefault?: boolean
 }
 
 /** A node stores this for each standby copy, under the id of the swarm's record. */
@@ -45,6 +47,14 @@ export interface CopyRecord {
 
 /** The service of `Peers` that sends a volume of a moment. Its request is a `MomentRequest` and a `WantedCopy`. */
 export const momentService = 'volume-moment'
+
+/** The service of `Peers` that accepts an `OriginalsRequest` only if the primary still has all those volumes. */
+export const originalsService = 'volume-originals'
+
+export interface OriginalsRequest {
+  standbyId: string
+  volumes: Pick<VolumeMark, 'name' | 'createdMs'>[]
+}
 
 export interface MomentRequest {
   standbyId: string

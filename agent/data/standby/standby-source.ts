@@ -3,14 +3,14 @@ import type { Timer } from '#base/clock.js'
 import { conflict, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
 import { wantedCopy } from '#engine/volume/capture/send-copy.js'
 import { checkRsync } from '#engine/volume/rsync.js'
-import { isEmptyFolder } from '#engine/volume/tree-size.js'
+import { isEmptyFolder, sumSizes, type TreeSize } from '#engine/volume/tree-size.js'
 import { parsePauseMax, type Moment } from '#engine/volume/volume-moments.js'
 import { maxPauseLabel } from '#model/data/backup-labels.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
 import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
-import { shape, text } from '#model/schema/json-check.js'
+import { fraction, listOf, shape, text } from '#model/schema/json-check.js'
 import type { PeerCall } from '#wire/peer/peers.js'
-import type { CopyDetails, MomentRequest, StandbyDeps } from './standby-deps.js'
+import type { CopyDetails, MomentRequest, OriginalsRequest, StandbyDeps } from './standby-deps.js'
 
 /** A moment that nobody reads for so long belongs to a round whose leader is gone. */
 const idleMaxMs = 10 * 60_000
@@ -19,6 +19,11 @@ const momentRequest = shape<Partial<MomentRequest>>({
   standbyId: text,
   roundId: text,
   volume: text,
+})
+
+const originalsRequest = shape<{ standbyId?: string; volumes?: Partial<OriginalsRequest['volumes'][number]>[] }>({
+  standbyId: text,
+  volumes: listOf(shape({ name: text, createdMs: fraction })),
 })
 
 /** A moment that one node may read. */
@@ -36,6 +41,10 @@ interface Offer {
 export class StandbySource {
   /** By the id of the record. */
   private readonly offers = new Map<string, Offer>()
+  /** The size of the local copy of each default standby copy, by the id of the record. */
+  readonly yielding = new Map<string, TreeSize>()
+  /** The last captures of this daemon, which have compared the stamps of the target's copy. By the id of the record. */
+  private readonly captured = new Map<string, { targetId: string; names: readonly string[] }>()
 
   constructor(private readonly deps: StandbyDeps) {}
 
@@ -71,6 +80,9 @@ export class StandbySource {
     const before = names.map((name) => ({ name, createdMs: volumes.createdMsOf(name) }))
     await checkRsync(environment)
     const [first = '', ...others] = this.sortByPauseLimit(names)
+    moments.kept.setClaim(standbyId, step.isDefault ? 'yielding' : 'copy')
+    if (step.isDefault) this.yielding.set(standbyId, this.yielding.get(standbyId) ?? sumSizes([]))
+    else this.yielding.delete(standbyId)
     const moment = await moments.capture(first, signal, others, standbyId)
     const { version, isFullyCompared, pauseMs, method, mismatch } = moment
     try {
@@ -98,6 +110,8 @@ export class StandbySource {
       const offer = { roundId, targetId, volumes: details, moment, revoked: new AbortController() }
       this.offers.set(standbyId, offer)
       this.releaseWhenIdle(standbyId, offer)
+      this.captured.set(standbyId, { targetId, names })
+      if (step.isDefault) this.yielding.set(standbyId, sumSizes(method === 'copy' ? details : []))
       return {
         afterMs: Math.max(0, afterMs),
         details: details.map((one) => ({ ...one, version, isFullyCompared, stamp: stamp ?? '' })),
@@ -132,6 +146,18 @@ export class StandbySource {
     }
   }
 
+  /** Lets the standby delete its copy. Throws if that may have data which this node lacks. */
+  async confirmOriginals(call: PeerCall): Promise<void> {
+    const { standbyId = '', volumes = [] } = originalsRequest(call.request, 'request')
+    const last = this.captured.get(standbyId)
+    if (last?.targetId !== call.nodeId) throw new StatusError('forbidden', 'no copy was made for this node')
+    const { originals = [] } = await this.inspect({ step: 'inspect', standbyId, volumes: [...last.names] }, call.signal)
+    const isThere = ({ name, createdMs }: Partial<VolumeMark>): boolean =>
+      originals.some((one) => one.name === name && one.createdMs === createdMs && !one.isEmpty)
+    if (!volumes.every(isThere)) throw conflict('the copy may be the only one of its data')
+    call.accept().end()
+  }
+
   /** Ends the moment of this round, or without one of any round. */
   async release(standbyId: string, roundId?: string): Promise<void> {
     const offer = this.offers.get(standbyId)
@@ -144,6 +170,12 @@ export class StandbySource {
   }
 
   async forget(standbyId: string): Promise<void> {
+    this.captured.delete(standbyId)
+    await this.dropLocalCopy(standbyId)
+  }
+
+  async dropLocalCopy(standbyId: string): Promise<void> {
+    this.yielding.delete(standbyId)
     await this.release(standbyId)
     await this.deps.moments.kept.forget(standbyId)
   }

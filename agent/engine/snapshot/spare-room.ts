@@ -7,8 +7,9 @@ type Size = { bytes: number; inodes: number }
 /**
  * The purpose of a request for room decides how much kept data may be deleted for it. The most goes for `live`, which is the
  * data and images of containers. Less goes for a lasting `copy` of such data, and for the temporary copy of a `backup`.
+ * Nothing goes for a copy that is itself `yielding`.
  */
-export type Claim = 'live' | 'copy' | 'backup'
+export type Claim = 'live' | 'copy' | 'backup' | 'yielding'
 
 /** Data that is only kept while nothing else needs its room. */
 export interface SpareRoom {
@@ -20,8 +21,15 @@ export interface SpareRoom {
   findReserve(folder: string): Promise<Size>
 }
 
+/** Copies that can be made again. They go before all kept data, and for a snapshot too. */
+export interface YieldingRoom {
+  measure(folder: string): Promise<Size>
+  free(folder: string, isEnough: () => Promise<boolean>): Promise<void>
+}
+
 /** All parts of the daemon write to the same disks, so the offers are known to the whole process. */
 const offers = new Set<SpareRoom>()
+const yielding = new Set<YieldingRoom>()
 
 /** Lets the functions of this file count and use the room until the result is disposed of. */
 export function offerRoom(spare: SpareRoom): Disposable {
@@ -29,11 +37,26 @@ export function offerRoom(spare: SpareRoom): Disposable {
   return { [Symbol.dispose]: () => void offers.delete(spare) }
 }
 
+export function yieldRoom(room: YieldingRoom): Disposable {
+  yielding.add(room)
+  return { [Symbol.dispose]: () => void yielding.delete(room) }
+}
+
+export function measureYielding(folder: string): Promise<Size[]> {
+  return Promise.all([...yielding].map((room) => room.measure(folder)))
+}
+
+export async function freeYielding(folder: string, isEnough: () => Promise<boolean>): Promise<void> {
+  for (const room of yielding) await room.free(folder, isEnough)
+}
+
 /** Returns the figures that the file system of `folder` would have without its spare data. */
 export async function addSpare<T extends StatsFs>(folder: string, stats: T, bound: Bound, claim: Claim): Promise<T> {
   const sum = structuredClone(stats)
-  for (const offer of offers) {
-    const { bytes, inodes } = (await offer.measure(folder, claim))[bound]
+  if (claim === 'yielding') return sum
+  const sizes = await measureYielding(folder)
+  for (const offer of offers) sizes.push((await offer.measure(folder, claim))[bound])
+  for (const { bytes, inodes } of sizes) {
     sum.bavail += Math.floor(bytes / stats.bsize)
     sum.ffree += inodes
   }
@@ -44,7 +67,9 @@ export async function addSpare<T extends StatsFs>(folder: string, stats: T, boun
 export async function freeSpare(folder: string, isEnough: (stats: StatsFs) => boolean, claim: Claim): Promise<void> {
   const stats = await statfs(folder)
   if (isEnough(stats) || !isEnough(await addSpare(folder, stats, 'atMost', claim))) return
-  for (const offer of offers) await offer.free(folder, async () => isEnough(await statfs(folder)), claim)
+  const isEnoughNow = async (): Promise<boolean> => isEnough(await statfs(folder))
+  await freeYielding(folder, isEnoughNow)
+  for (const offer of offers) await offer.free(folder, isEnoughNow, claim)
 }
 
 /** Returns the room that has to stay free after this claim, for the sake of the data that it may not push out. */

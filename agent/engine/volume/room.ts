@@ -18,6 +18,9 @@ const reservedInodesMax = 100_000
 /** With less than this share of its bytes or inodes free, a disk is reported as filling. */
 export const lowShare = 0.1
 
+/** A yielding copy leaves more than `isBelowWarning` asks for, so that it does not have to go at once. */
+const yieldingShare = lowShare * 1.5
+
 /** A copy does not fit. Its kind is not `exhausted`, because callers try again after that. */
 export class NoRoomError extends StatusError {
   constructor(
@@ -57,7 +60,9 @@ export async function findRoom(folder: string, claim: Claim): Promise<Room> {
 
 /** Returns the largest tree that fits beside the kept data. */
 export async function findFreeRoom(folder: string, claim: Claim): Promise<Room> {
-  return roomOf(await statfs(folder), await findReserve(folder, claim))
+  const stats = await statfs(folder)
+  const ofYielding = { bytes: stats.blocks * stats.bsize * yieldingShare, inodes: stats.files * yieldingShare }
+  return roomOf(stats, claim === 'yielding' ? ofYielding : await findReserve(folder, claim))
 }
 
 function roomOf({ bavail, bsize, files, ffree }: StatsFs, reserve: TreeSize): Room {

@@ -488,7 +488,7 @@ export class VolumeStore {
     from: string,
     labels: Record<string, string>,
     createdMs = this.clock.nowMs(),
-    more: Pick<VolumeRecord, 'copiedIn'> = {},
+    more: Pick<VolumeRecord, 'copiedIn' | 'keptAside'> = {},
   ): Promise<void> {
     const record = { driver: localDriver, options: {}, labels, createdMs, ...more }
     await this.changes.run(name, () => this.renames.run(name, { from, record }))

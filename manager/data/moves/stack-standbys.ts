@@ -2,6 +2,7 @@
 import { failoverOf, listFailoverMounts } from '#model/data/failover.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import type { NodeId } from '#model/ids.js'
+import type { Node } from '#model/node.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { isWanted } from '#model/task.js'
@@ -18,24 +19,34 @@ export function findFailoverOwner({ slots }: VolumeGroup): string | undefined {
   return spec && (spec.labels[stackLabel] ?? spec.name)
 }
 
+/** The other nodes on which the group's tasks may run with its volumes, whatever their state is. */
+export function listPossibleHomes(tx: ReadTx, nodeId: string, { slots, volumes }: VolumeGroup): Node[] {
+  if (slots.some(({ service, slot }) => findDirectoryObstacle(tx, service, slot, nodeId) !== undefined)) return []
+  const homes = new VolumeHomes(tx)
+  const mayGoTo = (id: string): boolean =>
+    slots.every(({ service, slot }) => homes.allows(volumeUserOf(service, slot), id)) &&
+    !volumes.some((name) => isRecordedOn(tx, id, name))
+  return tx.list('node').filter(({ id }) => id !== nodeId && mayGoTo(id))
+}
+
 /**
  * Joins the groups of each stack on the node. A group stays apart if it would hold the others back: if it waits for a
  * command and they do not, or if it cannot go where they can.
  */
-export function joinByStack(tx: ReadTx, nodeId: string, groups: readonly VolumeGroup[]): VolumeGroup[] {
-  const homes = new VolumeHomes(tx)
-  const otherIds = tx.list('node').flatMap(({ id }) => (id === nodeId ? [] : id))
-  const mayRunOn = (id: string, { service, slot }: BoundSlot): boolean =>
-    homes.allows(volumeUserOf(service, slot), id) && findDirectoryObstacle(tx, service, slot, nodeId) === undefined
-  const mayGoTo = (id: string, { slots, volumes }: VolumeGroup): boolean =>
-    slots.every((slot) => mayRunOn(id, slot)) && !volumes.some((name) => isRecordedOn(tx, id, name))
+export function joinByStack(
+  tx: ReadTx,
+  nodeId: string,
+  groups: readonly VolumeGroup[],
+  ownerOf = findFailoverOwner,
+): VolumeGroup[] {
+  const isAlone = !tx.list('node').some(({ id }) => id !== nodeId)
   const sets: { key: string | undefined; targetIds: NodeId[]; groups: VolumeGroup[] }[] = []
   for (const group of groups.toSorted((a, b) => (a.volumes.join() < b.volumes.join() ? -1 : 1))) {
-    const owner = findFailoverOwner(group)
+    const owner = ownerOf(group)
     const key = owner && `${owner} ${findManualCause(tx, group.slots) === undefined}`
-    const targetIds = key ? otherIds.filter((id) => mayGoTo(id, group)) : []
+    const targetIds = key ? listPossibleHomes(tx, nodeId, group).map(({ id }) => id) : []
     const set = sets.find(
-      (one) => key && one.key === key && (otherIds.length === 0 || one.targetIds.some((id) => targetIds.includes(id))),
+      (one) => key && one.key === key && (isAlone || one.targetIds.some((id) => targetIds.includes(id))),
     )
     if (!set) sets.push({ key, targetIds, groups: [group] })
     else

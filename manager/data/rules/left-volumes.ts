@@ -34,9 +34,14 @@ export function mayLeaveVolumes(tx: ReadTx, task: VolumeUser, homes: readonly Ho
   const service = tx.get('service', task.serviceId)
   if (!service || !hasOnlyDefaultVolumes(service, task)) return false
   if (!homes.every((one) => one.nodeId === home.nodeId && isOnlyOfSlot(tx, service, one))) return false
-  if (isLost) return isReportedUnwritten(tx, task) || isOneOfSeveral(service, task)
+  if (isLost) return healsWithoutVolumes(tx, service, task)
   // A database that still runs may have all its rows in memory.
   return isReportedUnwritten(tx, task) && listDatabases(service).length === 0 && !findDatabase(service.spec)
+}
+
+/** Whether the slot would start elsewhere after the loss of its node, unless it has a standby copy. */
+export function healsWithoutVolumes(tx: ReadTx, service: Service, task: VolumeUser): boolean {
+  return hasOnlyDefaultVolumes(service, task) && (isReportedUnwritten(tx, task) || isOneOfSeveral(service, task))
 }
 
 /** A cluster and `x-failover` have their own ways on, and the policy `stay` asks for the wait. */

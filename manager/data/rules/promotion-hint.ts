@@ -5,7 +5,7 @@ import type { BackupRecord } from '#model/data/backup-record.js'
 import { failoverOf } from '#model/data/failover.js'
 import { commandToRestoreElsewhere } from '#model/data/volume-copy.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import { goodCopyOf } from '#model/data/volume-standby.js'
+import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { hasFailedDisk, isDownOrRemoved, NodeState, nodeName } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { findLostBackups } from './lost-backups.js'
@@ -72,12 +72,12 @@ function suggestStackRestore(tx: ReadTx, nodeId: string, volume: string, sinceMs
   return { text, momentMs: sinceMs }
 }
 
-/** With `x-failover`, one command promotes the whole stack. A volume with the stack's name would be meant instead. */
-function nameForPromotion(tx: ReadTx, nodeId: string, volume: string): string {
+/** With `x-failover` or the default copy, one command promotes the whole stack. A volume with the stack's name would be meant instead. */
+function nameForPromotion(tx: ReadTx, nodeId: string, volume: string, { isDefault }: VolumeStandby): string {
   const stack = tx
     .byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
     .flatMap((record) => (record.nodeId === nodeId && tx.get('service', record.serviceId)?.spec) || [])
-    .find(failoverOf)?.labels[stackLabel]
+    .find((spec) => isDefault || failoverOf(spec))?.labels[stackLabel]
   return stack === undefined || tx.standbysOfVolume(stack).length > 0 ? volume : stack
 }
 
@@ -89,7 +89,7 @@ function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): Su
   // A node's record changes when it is found down, and perhaps later.
   const seconds = node?.status.state === NodeState.down ? Math.ceil((node.meta.updatedAtMs - copy.momentMs) / 1000) : 0
   const loss = node && seconds > 0 ? ` (${durationAtMost(seconds)}, or more if ${nodeName(node)} is only cut off)` : ''
-  const way = `"skep volume promote ${nameForPromotion(tx, nodeId, volume)}" to fail over to the standby copy on ${copy.nodeName}`
+  const way = `"skep volume promote ${nameForPromotion(tx, nodeId, volume, standby)}" to fail over to the standby copy on ${copy.nodeName}`
   if (hasLastCopy(tx, standby)) return { text: `${way}, which loses no writes`, momentMs: Infinity }
   const wait = node?.status.state === NodeState.down ? explainWaitForHost(tx, standby) : undefined
   const unasked = wait === undefined ? '' : `. skep does not do that by itself, because ${wait}`

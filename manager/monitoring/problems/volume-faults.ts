@@ -68,6 +68,9 @@ function hasTooManyMembers(tx: ReadTx, move: VolumeMoveJson): boolean {
   return stored ? findMoveWait(tx, stored)?.waitsFor.length === 0 : false
 }
 
+const withoutDefaultCopy =
+  'Fix the cause. To do without this copy, write "x-failover: false" for the volume or the whole file.'
+
 export function standbyFaults(tx: ReadTx, nowMs: number): Fault[] {
   const faults: Fault[] = []
   for (const record of tx.list('volumeStandby').filter(({ everyMs }) => everyMs > 0)) {
@@ -76,7 +79,7 @@ export function standbyFaults(tx: ReadTx, nowMs: number): Fault[] {
     const message = describeStandbyFault(status)
     const place = placeOf(tx, volumes, primaryId, targetId === '' ? holderIds : [targetId])
     // A file with `x-failover` also runs on the first host of a swarm, and on a single one for tests.
-    if (record.isPaced && tx.count('node') === 1 && tx.get('node', primaryId))
+    if (record.isPaced && !record.isDefault && tx.count('node') === 1 && tx.get('node', primaryId))
       faults.push({
         ...place,
         code: 'standby-late',
@@ -89,9 +92,10 @@ export function standbyFaults(tx: ReadTx, nowMs: number): Fault[] {
       faults.push({
         ...place,
         code: 'standby-late',
-        level: 'problem',
+        level: record.isDefault ? 'warning' : 'problem',
         message: asSentence(message),
-        remedy: standbyRemedy(tx, status, record.errorCode),
+        remedy:
+          record.isDefault && !status.primary.isDown ? withoutDefaultCopy : standbyRemedy(tx, status, record.errorCode),
       })
     if (notice !== '')
       faults.push({ ...place, nodeId: '', code: 'standby-kept-aside', level: 'warning', message: asSentence(notice) })

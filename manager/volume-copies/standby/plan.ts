@@ -1,12 +1,20 @@
 import type { MountSpec } from '#model/containers/container-spec.js'
 import { copyEveryMsOf, CopyLabel, defaultCopyEveryMs, mountsWithCopies } from '#model/data/copy-labels.js'
-import { failoverEveryMs, listFailoverMounts } from '#model/data/failover.js'
+import {
+  defaultStandbyEveryMs,
+  failoverEveryMs,
+  listDefaultCopyMounts,
+  listFailoverMounts,
+} from '#model/data/failover.js'
 import { volumeUserOf, volumeOfMount } from '#model/data/local-volumes.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
 import type { NodeId } from '#model/ids.js'
 import { Availability, diskObstacleOf, hasFailedDisk, NodeState, nodeName, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
+import { hasPlaceForCopy, wantsDefaultCopy } from './default-copies.js'
+import { stackOf } from '../../stacks/rules/members.js'
 import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 import { involves, groupsOn, groupWith, isNameInUse, type VolumeGroup } from '../../data/moves/groups.js'
@@ -22,6 +30,7 @@ export interface WantedStandby {
   group: VolumeGroup
   everyMs: number
   isPaced: boolean
+  isDefault: boolean
   /** Why no copy can be made. Empty if one can. */
   problem: string
 }
@@ -30,8 +39,8 @@ export interface WantedStandby {
 interface Request {
   volume: string
   everyMs: number
-  /** `default` is the time that `skep.copies` has by itself. */
-  source: 'label' | 'default' | 'failover'
+  /** `default` is the time that `skep.copies` has by itself. With `stack`, nobody has asked. */
+  source: 'label' | 'default' | 'failover' | 'stack'
 }
 
 /** Whether a mount of the service asks for a standby copy, by its labels or by `x-failover`. */
@@ -39,30 +48,41 @@ export function asksForCopies({ spec }: Service): boolean {
   return mountsWithCopies(spec.task).length > 0 || listFailoverMounts(spec).length > 0
 }
 
-/** `services` are those that ask for copies. */
-export function listWanted(tx: ReadTx, services: readonly Service[]): WantedStandby[] {
-  return [...listRequests(tx, services)].flatMap(([primaryId, { name, requests: all }]) => {
+/** `services` are those that ask for copies, or may get the default one. */
+export function listWanted(tx: ReadTx, services: readonly Service[], nowMs: number): WantedStandby[] {
+  return [...listRequests(tx, services, nowMs)].flatMap(([primaryId, { name, requests: all }]) => {
     const node = tx.get('node', primaryId)
+    const primary = { primaryId, primaryName: node ? nodeName(node) : name }
     const onNode = groupsOn(tx, primaryId)
     const groupOf = (volume: string): VolumeGroup => groupWith(onNode, [volume])
-    const requests = all.filter((one) => one.source !== 'failover' || findFailoverOwner(groupOf(one.volume)))
-    const groups = new Map(requests.map(({ volume }) => groupOf(volume)).map((group) => [group.volumes.join(), group]))
+    const groupsOf = (some: readonly Request[]): VolumeGroup[] => [
+      ...new Map(some.map(({ volume }) => groupOf(volume)).map((group) => [group.volumes.join(), group])).values(),
+    ]
+    const requests = all.filter(
+      ({ source, volume }) => source !== 'stack' && (source !== 'failover' || findFailoverOwner(groupOf(volume))),
+    )
     const hasLabels = ({ volumes }: VolumeGroup): boolean =>
       requests.some(({ volume, source }) => source !== 'failover' && volumes.includes(volume))
-    const copied = [...groups.values()].map((group) =>
-      hasLabels(group) ? group : withUsedVolumes(tx, primaryId, group),
-    )
-    return joinByStack(tx, primaryId, copied).map((group): WantedStandby => {
+    const copied = groupsOf(requests).map((group) => (hasLabels(group) ? group : withUsedVolumes(tx, primaryId, group)))
+    const asked = joinByStack(tx, primaryId, copied).map((group): WantedStandby => {
       const own = requests.filter(({ volume }) => group.volumes.includes(volume))
       return {
-        primaryId,
-        primaryName: node ? nodeName(node) : name,
+        ...primary,
         group,
         everyMs: chooseEveryMs(own),
         isPaced: own.some(({ source }) => source === 'failover') && !own.some(({ source }) => source === 'label'),
+        isDefault: false,
         problem: (node && own.map(({ volume }) => findProblem(tx, node, volume)).find(Boolean)) ?? '',
       }
     })
+    const unasked = groupsOf(all.filter(({ source }) => source === 'stack'))
+      .filter(({ volumes }) => !requests.some(({ volume }) => volumes.includes(volume)))
+      .filter(({ slots }) => slots.length > 0 && !slots.some(({ service }) => clusterOf(service.spec)))
+      .map((group) => withUsedVolumes(tx, primaryId, group))
+      .filter((group) => hasPlaceForCopy(tx, primaryId, group))
+    const byDefault = { ...primary, everyMs: defaultStandbyEveryMs, isPaced: true, isDefault: true, problem: '' }
+    const joined = joinByStack(tx, primaryId, unasked, ({ slots }) => stackOf(slots[0]?.service))
+    return [...asked, ...joined.map((group) => ({ ...byDefault, group }))]
   })
 }
 
@@ -83,7 +103,11 @@ function chooseEveryMs(requests: readonly Request[]): number {
   return Math.min(...(isOverruled ? ofLabels : requests).map(({ everyMs }) => everyMs))
 }
 
-function listRequests(tx: ReadTx, services: readonly Service[]): Map<NodeId, { name: string; requests: Request[] }> {
+function listRequests(
+  tx: ReadTx,
+  services: readonly Service[],
+  nowMs: number,
+): Map<NodeId, { name: string; requests: Request[] }> {
   const byNode = new Map<NodeId, { name: string; requests: Request[] }>()
   const add = (nodeId: NodeId, name: string, request: Request): void => {
     const entry = byNode.get(nodeId) ?? { name, requests: [] }
@@ -91,9 +115,9 @@ function listRequests(tx: ReadTx, services: readonly Service[]): Map<NodeId, { n
     entry.requests.push(request)
   }
   const byId = new Map(services.map((service) => [service.id, service]))
-  for (const { serviceId, slot, volume, kind, nodeId, nodeName: name } of byId.size > 0
-    ? tx.list('volumeLocation')
-    : []) {
+  const wantsDefault = wantsDefaultCopy(tx, nowMs)
+  for (const location of byId.size > 0 ? tx.list('volumeLocation') : []) {
+    const { serviceId, slot, volume, kind, nodeId, nodeName: name } = location
     const service = byId.get(serviceId)
     if (!service) continue
     const isOfVolume = (mount: MountSpec): boolean => volumeOfMount(service, mount, slot)?.name === volume
@@ -103,8 +127,11 @@ function listRequests(tx: ReadTx, services: readonly Service[]): Map<NodeId, { n
       add(nodeId, name, { volume, everyMs: copyEveryMsOf(labels) ?? Infinity, source })
     }
     // A volume that turns out to be a network share outlives its node anyway.
-    if (kind !== 'mounted' && listFailoverMounts(service.spec).some(isOfVolume))
+    if (kind === 'mounted') continue
+    if (listFailoverMounts(service.spec).some(isOfVolume))
       add(nodeId, name, { volume, everyMs: failoverEveryMs, source: 'failover' })
+    else if (listDefaultCopyMounts(service.spec).some(isOfVolume) && wantsDefault(service, location))
+      add(nodeId, name, { volume, everyMs: defaultStandbyEveryMs, source: 'stack' })
   }
   for (const node of tx.list('node'))
     for (const { name: volume, everyMs } of node.description?.copied?.volumes ?? [])

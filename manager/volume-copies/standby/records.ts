@@ -42,7 +42,7 @@ export function recordWanted(
   takenIds: (id: string) => boolean,
   avoidedIds: (id: string) => readonly string[],
 ): string {
-  const { primaryId, primaryName, everyMs, isPaced, group } = wanted
+  const { primaryId, primaryName, everyMs, isPaced, isDefault, group } = wanted
   const [old] = group.volumes
     .flatMap((name) => tx.standbysOfVolume(name))
     .filter((record) => record.primaryId === primaryId && !takenIds(record.id))
@@ -68,6 +68,7 @@ export function recordWanted(
     primaryName,
     everyMs,
     ...((isPaced || record.isPaced) && { isPaced }),
+    ...((isDefault || record.isDefault) && { isDefault }),
     ...noteRestore(tx, wanted, record),
     ...decideTarget(tx, wanted, record, avoidedIds(id)),
   }))

@@ -87,13 +87,13 @@ export class StandbyRound {
     try {
       const askedAtMs = clock.monotonicMs()
       const stamps = this.addKnownStamps(prepared.stamps)
-      captured = await this.runStep(primaryId, { step: 'capture', roundId, volumes, targetId, stamps })
+      captured = await this.runStep(primaryId, { step: 'capture', roundId, volumes, targetId, stamps, ...this.kind })
       const afterMs = Math.max(0, Math.min(captured.afterMs ?? 0, clock.monotonicMs() - askedAtMs))
       // The primary reports a duration instead of a time, so that no two clocks are compared.
       momentMs = Math.floor(momentMs + afterMs)
       if (this.hasOtherCopies()) originals = (await this.inspectPrimary(prepared.stamps)).originals ?? []
       const { details } = captured
-      const leave = this.isOfStack() && { acceptsEmpty: true }
+      const leave = (this.record.isDefault || this.isOfStack()) && { acceptsEmpty: true }
       received = await this.runStep(targetId, {
         step: 'receive',
         roundId,
@@ -161,18 +161,22 @@ export class StandbyRound {
    * the store may have gone back together with the primary, so that copy is kept aside.
    */
   private async prepare(roundId: string): Promise<StandbyReport> {
-    const { targetId, last, everyMs } = this.record
-    const prepared = await this.runStep(targetId, { step: 'prepare', roundId })
-    if (prepared.stamps || last?.stamp === undefined || last.nodeId !== targetId) return prepared
+    const { targetId, last, everyMs, isDefault } = this.record
+    const prepared = await this.runStep(targetId, { step: 'prepare', roundId, ...this.kind })
+    if (prepared.stamps || last?.nodeId !== targetId || (last.stamp === undefined && !isDefault)) return prepared
     const askedMs = this.deps.clock.nowMs()
-    const { copy } = await this.runStep(targetId, { step: 'describe' }).catch((thrown: unknown): StandbyReport => {
-      if (!['notFound', 'conflict'].includes(kindOf(thrown))) throw thrown
-      return { isDone: true }
-    })
-    if (!copy || askedMs - copy.ageMs < last.momentMs + everyMs / 2) return prepared
+    const { copy } = await this.runStep(targetId, { step: 'describe' }).catch(
+      async (thrown: unknown): Promise<StandbyReport> => {
+        // A default copy may have given its room to other data.
+        if (kindOf(thrown) === 'notFound') await this.forgetLast(targetId)
+        else if (kindOf(thrown) !== 'conflict') throw thrown
+        return { isDone: true }
+      },
+    )
+    if (!copy || last.stamp === undefined || askedMs - copy.ageMs < last.momentMs + everyMs / 2) return prepared
     await this.forgetLast(targetId)
     await this.runStep(targetId, { step: 'discard', originals: [] })
-    return this.runStep(targetId, { step: 'prepare', roundId })
+    return this.runStep(targetId, { step: 'prepare', roundId, ...this.kind })
   }
 
   /** Call it before a node gives up its copy, so that the store never names a copy that is gone. */
@@ -181,6 +185,10 @@ export class StandbyRound {
       const { last, ...record } = tx.get('volumeStandby', this.record.id) as VolumeStandby
       if (last?.nodeId === nodeId) tx.update('volumeStandby', record)
     })
+  }
+
+  private get kind(): Pick<VolumeStandby, 'isDefault'> {
+    return this.record.isDefault ? { isDefault: true } : {}
   }
 
   /** Whether `x-failover` copies several volumes together. */

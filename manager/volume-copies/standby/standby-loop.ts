@@ -1,10 +1,12 @@
 import { kindOf, messageOf } from '#base/errors.js'
 import { plannedPeriodMsOf } from '#model/data/copy-pace.js'
+import { listDefaultCopyMounts } from '#model/data/failover.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import { parseStamp } from '#model/data/volume-stamp.js'
 import { copyOverdueAtMs, type VolumeStandby } from '#model/data/volume-standby.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { NodeState } from '#model/node.js'
+import type { Service } from '#model/service.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { Stack } from '#model/stacks/stack-record.js'
@@ -34,6 +36,8 @@ const planEveryMs = 30_000
 const retryMs = 5_000
 /** A round after a failure compares everything, which must not go on at the short period of `x-failover`. */
 const pacedRetryMaxMs = 60_000
+/** A default copy without room measures and freezes its volumes again only so seldom. */
+const noRoomRetryMs = 15 * 60_000
 /** How often the primary is asked whether the reason for holding its rounds is gone. */
 const heldCheckMs = 30_000
 /** After so many failures in a row on the target, another node is preferred. */
@@ -61,13 +65,15 @@ interface Round {
   slots: string[]
 }
 
-/** Keeps a record for the volumes whose labels ask for a standby copy, and runs their rounds in the background. */
+/** Keeps a record for the volumes that are to have a standby copy, and runs their rounds in the background. */
 class StandbyLoop implements LoopHandler {
   readonly name = 'standby copies'
   readonly ignoresTasks = true
   /** The services whose mounts ask for copies, and the nodes whose volumes do. */
   private readonly serviceIds = new Set<string>()
   private readonly nodeIds = new Set<string>()
+  /** The services that may get the default copy. */
+  private readonly silentIds = new Set<string>()
   /** These three are by the id of the record. */
   private readonly progress = new Map<string, Progress>()
   private readonly avoided = new Map<string, string[]>()
@@ -98,8 +104,9 @@ class StandbyLoop implements LoopHandler {
 
   reset(tx: ReadTx): void {
     this.serviceIds.clear()
+    this.silentIds.clear()
     this.nodeIds.clear()
-    for (const service of tx.list('service')) if (asksForCopies(service)) this.serviceIds.add(service.id)
+    for (const service of tx.list('service')) this.noteService(service, true)
     for (const { id, description } of tx.list('node')) if (description?.copied) this.nodeIds.add(id)
     this.plannedAtMs = -Infinity
   }
@@ -107,9 +114,7 @@ class StandbyLoop implements LoopHandler {
   observe(change: StoreChange): void {
     const isThere = change.action !== 'remove'
     if (change.table === 'service') {
-      const { id } = change.object
-      if (isThere && asksForCopies(change.object)) this.serviceIds.add(id)
-      else this.serviceIds.delete(id)
+      this.noteService(change.object, isThere)
       if (!isThere && isHelperJob(change.object.spec)) this.copySoon(stackOf(change.object))
     } else if (change.table === 'node') {
       if (isThere && change.object.description?.copied) this.nodeIds.add(change.object.id)
@@ -123,6 +128,11 @@ class StandbyLoop implements LoopHandler {
       return
     }
     this.plannedAtMs = -Infinity
+  }
+
+  private noteService(service: Service, isThere: boolean): void {
+    this.serviceIds[isThere && asksForCopies(service) ? 'add' : 'delete'](service.id)
+    this.silentIds[isThere && listDefaultCopyMounts(service.spec).length > 0 ? 'add' : 'delete'](service.id)
   }
 
   /** A deployment, a hook or a user's command may have migrated the stack's data. */
@@ -144,7 +154,8 @@ class StandbyLoop implements LoopHandler {
   async run(): Promise<void> {
     const { store, clock } = this.deps
     const hasWork = this.serviceIds.size + this.nodeIds.size + this.progress.size + store.view().count('volumeStandby')
-    if (this.loop.hasTimer('tick') || hasWork === 0) return
+    const hasDefaults = this.silentIds.size > 0 && store.view().count('node') > 1
+    if (this.loop.hasTimer('tick') || (hasWork === 0 && !hasDefaults)) return
     this.loop.wakeAfter('tick', tickMs)
     if (clock.monotonicMs() - this.plannedAtMs >= planEveryMs) await this.plan()
     const isLate = (record: VolumeStandby): boolean =>
@@ -172,14 +183,14 @@ class StandbyLoop implements LoopHandler {
     const { store, clock, ids } = this.deps
     this.plannedAtMs = clock.monotonicMs()
     const view = store.view()
-    const services = [...this.serviceIds].flatMap((id) => view.get('service', id) ?? [])
+    const services = [...this.serviceIds.union(this.silentIds)].flatMap((id) => view.get('service', id) ?? [])
     const records = view.list('volumeStandby')
     await batch(store, records, (tx, { id }) => forgetRemovedNodes(tx, id))
     const owners = new Map<string, WantedStandby>()
     // The plan is void for volumes that have gone to another node since.
     const isOutdated = (tx: ReadTx, volumes: readonly string[]): boolean =>
       volumes.some((name) => placesOf(tx, name) !== placesOf(view, name))
-    await batch(store, listWanted(view, services), (tx, wanted) => {
+    await batch(store, listWanted(view, services, clock.nowMs()), (tx, wanted) => {
       if (isOutdated(tx, wanted.group.volumes)) return
       const isTaken = (id: string): boolean => (owners.get(id) ?? wanted) !== wanted
       owners.set(
@@ -237,6 +248,7 @@ class StandbyLoop implements LoopHandler {
     }
     const { startedMs, endedMs, failures } = progress
     if (overrun && failures === 0 && everyMs > 0) return endedMs + heldCheckMs
+    if (failures > 0 && everyMs > 0 && lacksRoom(record)) return endedMs + noRoomRetryMs
     const retryMaxMs = Math.max(periodMs, isPaced ? pacedRetryMaxMs : retryMs)
     if (failures > 0 || everyMs === 0) return endedMs + Math.min(retryMs * 2 ** (failures - 1), retryMaxMs)
     // Rounds that take longer than planned must not keep the tasks paused most of the time.
@@ -258,7 +270,8 @@ class StandbyLoop implements LoopHandler {
     this.urgentIds.delete(record.id)
     this.progress.set(record.id, progress)
     const round = { record, progress, slots }
-    if (record.everyMs > 0) this.imageTransfers.start(`${record.id} ${progress.workKey}`, round)
+    // Images would not give their room back, so the node of a default copy pulls them when it needs them.
+    if (record.everyMs > 0 && !record.isDefault) this.imageTransfers.start(`${record.id} ${progress.workKey}`, round)
     this.rounds.start(record.id, round)
   }
 
@@ -281,7 +294,7 @@ class StandbyLoop implements LoopHandler {
     // `invalid` is about the volume, so another node would not help.
     const isOfTarget =
       thrown instanceof StepError && thrown.nodeId === targetId && !isPassing && kindOf(thrown) !== 'invalid'
-    if (isOfTarget && failures >= targetFailuresMax) {
+    if (isOfTarget && (failures >= targetFailuresMax || lacksRoom({ ...record, ...errorFields(thrown) }))) {
       this.avoided.set(id, [...new Set([...(this.avoided.get(id) ?? []), targetId])])
       this.plannedAtMs = -Infinity
     }
@@ -303,6 +316,8 @@ class StandbyLoop implements LoopHandler {
     progress.imageError = ''
   }
 }
+
+const lacksRoom = ({ isDefault, errorCode }: VolumeStandby): boolean => isDefault === true && errorCode === 'no-room'
 
 function hasJustEnded(old: Stack | undefined, { revisions }: Stack): boolean {
   const [before, now] = [old?.revisions.at(-1), revisions.at(-1)]

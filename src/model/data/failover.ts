@@ -9,6 +9,7 @@ import { clusterOf } from '../services/service-cluster.js'
 import { stopOnDisconnectLabel } from '../services/stop-on-disconnect.js'
 import { failoverSettings } from '../settings/failover-settings.js'
 import { valueOf } from '../settings/setting.js'
+import { stackLabel } from '../stacks/stack.js'
 import type { Task } from '../task.js'
 import { asksForAutoPromotion } from './auto-promotion.js'
 import { CopyLabel } from './copy-labels.js'
@@ -23,9 +24,13 @@ export const failoverManagersMin = 3
 /** The least time between two copies, unless a label of a volume gives one. */
 export const failoverEveryMs = 10_000
 
+/** With the time that a round takes, a default copy is at most a minute old. */
+export const defaultStandbyEveryMs = 50_000
+
 /** What the service's file asks for. */
 export function failoverOf({ labels }: Pick<ServiceSpec, 'labels'>): FailoverMode | undefined {
-  return valueOf(failoverSettings.mode, labels)
+  const mode = valueOf(failoverSettings.mode, labels)
+  return mode === 'off' ? undefined : mode
 }
 
 /** Whether the service asks for an automatic failover, in either way. Other labels may overrule the key. */
@@ -45,6 +50,12 @@ export const isOptedOut = ({ volume }: MountSpec): boolean => volume?.labels[Cop
 /** The mounts whose volumes get a standby copy because of `x-failover`. */
 export function listFailoverMounts(spec: ServiceSpec): MountSpec[] {
   if (failoverOf(spec) === undefined || !followsCopies(spec)) return []
+  return localVolumeMounts(spec.task).filter((mount) => !isOptedOut(mount))
+}
+
+/** The mounts whose volumes may get a standby copy although their stack says nothing about it. */
+export function listDefaultCopyMounts(spec: ServiceSpec): MountSpec[] {
+  if (!(stackLabel in spec.labels) || failoverSettings.mode.label in spec.labels || !followsCopies(spec)) return []
   return localVolumeMounts(spec.task).filter((mount) => !isOptedOut(mount))
 }
 

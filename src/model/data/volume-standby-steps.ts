@@ -25,12 +25,14 @@ export type StandbyStep = { standbyId: string } & (
   | /** Standby: notes the time, and gets the spare generation ready. Reports `stamps`. */ {
       step: 'prepare'
       roundId: string
+      isDefault?: boolean
     }
   | /** Primary: captures a moment for the target to read. Reports `afterMs`, `details` and `stamp`. */ {
       step: 'capture'
       roundId: string
       volumes: string[]
       targetId: string
+      isDefault?: boolean
       stamps?: CopyStamp[]
     }
   | /** Standby: done once the moment is its last good copy, and safe on disk. Reports `kept`. */ {

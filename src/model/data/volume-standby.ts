@@ -15,6 +15,8 @@ export interface VolumeStandby {
   everyMs: number
   /** Set if no label gives that time, so that copies come less often where they cost too much. See `periodMsOf`. */
   isPaced?: boolean
+  /** Set if nobody has asked for the copy. On both nodes, it then gives its room to all other data. */
+  isDefault?: boolean
   /** The node that gets the next copy. Empty if no node can take it. */
   targetId: NodeId | ''
   targetName: string

@@ -118,8 +118,8 @@ const originals = listOf(complete<VolumeMark>({ name: text, createdMs: fraction,
 const ofRound = { standbyId: text, roundId: text }
 
 export const standbyStep = variants<StandbyStep, 'step'>('step', {
-  prepare: ofRound,
-  capture: { ...ofRound, volumes: texts, targetId: text, stamps },
+  prepare: { ...ofRound, isDefault: maybe(flag) },
+  capture: { ...ofRound, volumes: texts, targetId: text, stamps, isDefault: maybe(flag) },
   receive: { ...ofRound, primaryId: text, afterMs: fraction, details: unread, originals, acceptsEmpty: maybe(flag) },
   release: ofRound,
   forget: { standbyId: text },

@@ -12745,6 +12745,9 @@ export namespace skep {
             /** VolumeStandby isPaced. */
             isPaced?: (boolean|null);
 
+            /** VolumeStandby isDefault. */
+            isDefault?: (boolean|null);
+
             /** VolumeStandby overrun. */
             overrun?: (skep.v1.FreezeOverrun.$Properties|null);
 
@@ -12830,6 +12833,9 @@ export namespace skep {
 
                 /** VolumeStandby isPaced */
                 isPaced?: (boolean|null);
+
+                /** VolumeStandby isDefault */
+                isDefault?: (boolean|null);
 
                 /** VolumeStandby overrun */
                 overrun?: (skep.v1.FreezeOverrun.$Properties|null);

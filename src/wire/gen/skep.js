@@ -19540,6 +19540,7 @@ export const skep = $root.skep = (() => {
             VolumeStandby.prototype.isOverdue = false;
             VolumeStandby.prototype.restoredAtMs = null;
             VolumeStandby.prototype.isPaced = null;
+            VolumeStandby.prototype.isDefault = null;
             VolumeStandby.prototype.overrun = null;
             VolumeStandby.prototype.fencedNodeId = null;
             VolumeStandby.prototype.errorCode = null;
@@ -19555,6 +19556,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(VolumeStandby.prototype, "_isPaced", {
                 get: $util.oneOfGetter($oneOfFields = ["isPaced"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VolumeStandby.prototype, "_isDefault", {
+                get: $util.oneOfGetter($oneOfFields = ["isDefault"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -19619,6 +19626,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(242).string(message.fencedNodeId);
                 if (message.isPaced != null)
                     writer.uint32(320).bool(message.isPaced);
+                if (message.isDefault != null)
+                    writer.uint32(328).bool(message.isDefault);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -19773,6 +19782,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.isPaced = reader.bool();
                             message._isPaced = "isPaced";
+                            continue;
+                        }
+                    case 41: {
+                            if (wireType !== 0)
+                                break;
+                            message.isDefault = reader.bool();
+                            message._isDefault = "isDefault";
                             continue;
                         }
                     case 21: {

@@ -101,7 +101,7 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
 
   it('is turned off without a restart, and on again by a rollback', async () => {
     const before = await listTasks()
-    await deploy({})
+    await deploy({ 'x-failover': false })
     await waitForCopies([])
     await manager.skep('stack', 'rollback', '--yes', 'shop')
     await waitForCopies(volumes)

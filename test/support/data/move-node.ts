@@ -169,6 +169,7 @@ export class MoveNode {
       runningUsers: (volume) => this.running.get(volume) ?? [],
       onAdopted: (volumes) => this.moves.departures.forget(volumes),
     })
+    this.standbys.begin()
     return this
   }
 

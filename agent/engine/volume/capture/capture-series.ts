@@ -2,6 +2,7 @@ import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { removeTree } from '#sys/remove-tree.js'
 import { PackedCopy, type Packing } from '../packed/packed-copy.js'
+import type { Claim } from '../room.js'
 import type { CaptureDeps, Capturer } from './capturer.js'
 import { hasClockStepped, readClockOffsetMs } from './change-tracker.js'
 import { LocalCopy, type SingleMoment } from './local-copy.js'
@@ -16,6 +17,8 @@ import { canSnapshot, removeCopies, removeOtherCopies } from './subvolumes.js'
 export class CaptureSeries {
   /** Whether the last moment has reached the other node. If not, its round was broken. */
   wasSent = false
+  /** For the room of its local copies. */
+  claim: Claim = 'copy'
   /** By the monotonic clock. */
   usedAtMs: number
   readonly mismatch: RecentMismatch
@@ -67,7 +70,10 @@ export class CaptureSeries {
     if (known && (known.method === 'snapshot') === usesSnapshots && known.isReusable !== false) return known
     await this.drop(name)
     await removeCopies(usesSnapshots ? copy : snapshots, deps.environment)
-    return this.add(name, usesSnapshots ? new Snapshots(deps, snapshots) : new LocalCopy(deps, copy, mayHang, once))
+    return this.add(
+      name,
+      usesSnapshots ? new Snapshots(deps, snapshots) : new LocalCopy(deps, copy, mayHang, once, this.claim),
+    )
   }
 
   /** Ends the series. */

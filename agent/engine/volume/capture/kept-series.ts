@@ -1,7 +1,8 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { getOrCreate } from '#base/get-or-create.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
-import { isNearlyFull } from '../room.js'
+import { isNearlyFull, type Claim } from '../room.js'
 import type { VolumeStore } from '../volume-store.js'
 import { CaptureSeries } from './capture-series.js'
 import type { CaptureDeps } from './capturer.js'
@@ -51,8 +52,7 @@ export class KeptSeries {
     const endTurn = await new Promise<() => void>((grant) => {
       void this.turns.run(id, () => new Promise<void>((resolve) => grant(resolve)))
     })
-    const series = this.series.get(id) ?? new CaptureSeries(this.deps, join(this.root, id))
-    this.series.set(id, series)
+    const series = this.seriesOf(id)
     this.leased.add(id)
     const end = async (isIntact: boolean): Promise<void> => {
       if (!isIntact) await this.tidy(() => series.dropLocalCopies())
@@ -61,6 +61,10 @@ export class KeptSeries {
       endTurn()
     }
     return { series, end }
+  }
+
+  setClaim(id: string, claim: Claim): void {
+    this.seriesOf(id).claim = claim
   }
 
   forget(id: string): Promise<void> {
@@ -88,6 +92,10 @@ export class KeptSeries {
       if (hasEnded || (needsRoom && (!series.wasSent || idleMs > idleOnFullDiskMaxMs))) await this.forget(id)
       else if (needsRoom) await this.turns.run(id, () => series.dropLocalCopies())
     }
+  }
+
+  private seriesOf(id: string): CaptureSeries {
+    return getOrCreate(this.series, id, () => new CaptureSeries(this.deps, join(this.root, id)))
   }
 
   private tidy(act: () => Promise<void>): Promise<void> {

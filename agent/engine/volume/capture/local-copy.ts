@@ -7,7 +7,7 @@ import { singleFileName } from '#model/backups/directory-name.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { cloneContent, syncFileSystem } from '../../kernel/files.js'
 import type { ByteString } from '../../snapshot/paths.js'
-import { makeRoom, NoRoomError } from '../room.js'
+import { makeRoom, NoRoomError, type Claim } from '../room.js'
 import { checkRsync } from '../rsync.js'
 import { canClone } from '../tree-clone.js'
 import { copyTreeLocally } from '../tree-copy.js'
@@ -61,6 +61,7 @@ export class LocalCopy implements Capturer {
     private readonly home: string,
     mayHang: boolean,
     private readonly once?: SingleMoment,
+    private readonly claim: Claim = 'copy',
   ) {
     this.folder = join(home, '_data')
     this.stage = join(home, 'staged')
@@ -128,7 +129,7 @@ export class LocalCopy implements Capturer {
     if (this.tracker && (await canClone(source, this.home))) this.method = 'reflink'
     if (this.once?.isMeasured) return
     const { size } = await surveyTree(source, this.deps.environment, signal, { ...this.once?.bound })
-    await makeRoom(this.home, this.sizeOfCopy(size))
+    await makeRoom(this.home, this.sizeOfCopy(size), this.claim)
   }
 
   private sizeOfCopy({ bytes, inodes }: TreeSize): TreeSize {

@@ -5,6 +5,7 @@ import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { Logger } from '#base/log.js'
 import { diskOf } from '../../kernel/own-disk.js'
 import { listMounts } from '../../kernel/mount.js'
+import { freeYielding, measureYielding } from '../../snapshot/spare-room.js'
 import { exists } from '../directory-swap.js'
 import { findRoomToKeep, fitsInto } from '../room.js'
 import { sumSizes, type TreeSize } from '../tree-size.js'
@@ -51,6 +52,7 @@ export class KeptRoom {
   free(folder: string, isEnough: () => Promise<boolean>, mayGo?: SetFilter): Promise<void> {
     const { clock, log } = this.deps
     return this.turns.run('', async () => {
+      await freeYielding(folder, isEnough)
       let unsyncedBytes = 0
       const waitForRoom = async (): Promise<void> => {
         if (unsyncedBytes > 0) await waitForFreedRoom(folder, clock)
@@ -70,9 +72,10 @@ export class KeptRoom {
     })
   }
 
-  /** The largest tree for which no kept data has to go, except for removed volumes that were used briefly. */
-  async measureForCopy(folder: string): Promise<TreeSize> {
-    return sumSizes([await findRoomToKeep(folder), (await this.measure(folder, wasUsedBriefly)).atLeast])
+  /** The largest tree for which no kept data has to go, except for these sets, by default the volumes that were used briefly. */
+  async measureForCopy(folder: string, mayGo: SetFilter = wasUsedBriefly): Promise<TreeSize> {
+    const { atLeast } = await this.measure(folder, mayGo)
+    return sumSizes([await findRoomToKeep(folder), atLeast, ...(await measureYielding(folder))])
   }
 
   /** Deletes such volumes if the tree then fits. Returns whether it does. */

@@ -44,6 +44,8 @@ export class StandbyFixture implements AsyncDisposable {
   /** How long the standby node takes to receive a round, by the id of the record. */
   readonly transfersMs = new Map<string, number>()
   writeCount = 0
+  /** Set once a node has given up a default copy by itself. */
+  mayLoseCopies = false
   /** Called before a node gets a question, and again before its answer arrives. */
   onStep: () => void = () => undefined
   private readonly nodes = new Map<string, FakeStandbyNode>()
@@ -175,7 +177,7 @@ export class StandbyFixture implements AsyncDisposable {
   }
 
   private checkRecords(): void {
-    for (const { id, last } of this.records)
+    for (const { id, last } of this.mayLoseCopies ? [] : this.records)
       if (last && !((this.node(last.nodeId).copies.get(id)?.momentMs ?? -Infinity) >= last.momentMs))
         this.faults.push(`the store names a copy that ${last.nodeId} does not have`)
   }
