@@ -121,7 +121,7 @@ export function reconcileMove(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
 /** The nodes have done all steps of the move's phase. */
 export function completePhase(tx: WriteTx, deps: MoveDeps, move: VolumeMove): void {
   const nowMs = deps.clock.nowMs()
-  if (move.takeover) forgetPromotedCopy(tx, move.takeover.standbyId)
+  if (move.takeover) forgetPromotedCopy(tx, move.takeover.standbyId, nowMs)
   if (move.phase === 'switched' && move.directory !== undefined) return completeDirectoryMove(tx, deps, move)
   if (move.phase === 'switched') {
     const isFailover = move.cause === 'promote' || move.cause === 'auto-promote' || move.cause === 'failover'
@@ -158,11 +158,11 @@ function findWait(tx: ReadTx, move: VolumeMove): string {
 }
 
 /** The standby copy has become the volumes. */
-function forgetPromotedCopy(tx: WriteTx, standbyId: string): void {
+function forgetPromotedCopy(tx: WriteTx, standbyId: string, nowMs: number): void {
   const standby = tx.get('volumeStandby', standbyId)
   if (!standby) return
   const { last: _, ...withoutCopy } = standby
-  tx.update('volumeStandby', withoutCopy)
+  tx.update('volumeStandby', { ...withoutCopy, promotedAtMs: nowMs, isOverdue: false })
 }
 
 /** The one transaction after which the target counts. It relies on nothing but a complete copy there. */

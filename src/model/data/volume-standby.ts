@@ -22,6 +22,8 @@ export interface VolumeStandby {
   targetName: string
   /** It is on another node than the target until the first copy there is complete. */
   last?: StandbyCopy
+  /** When a promotion last used up the copy. The next one is not overdue for the time before. */
+  promotedAtMs?: number
   /** The nodes that may have a copy or a part of one. */
   holderIds: NodeId[]
   /** Why the last copy failed, or why none can be made. Otherwise empty. */
@@ -108,7 +110,7 @@ const overdueGraceMs = 30_000
 
 /** A copy is overdue when the one after it is due too. */
 export function copyOverdueAtMs(record: VolumeStandby): number {
-  return (record.last?.momentMs ?? record.meta.createdAtMs) + 2 * promisedPeriodMsOf(record) + overdueGraceMs
+  return (record.last?.momentMs ?? record.promotedAtMs ?? record.meta.createdAtMs) + 2 * promisedPeriodMsOf(record) + overdueGraceMs
 }
 
 /** The time between two copies that a label gives, or else the one that their cost allows, up to a limit. */

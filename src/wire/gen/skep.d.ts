@@ -12748,6 +12748,9 @@ export namespace skep {
             /** VolumeStandby isDefault. */
             isDefault?: (boolean|null);
 
+            /** VolumeStandby promotedAtMs. */
+            promotedAtMs?: (number|null);
+
             /** VolumeStandby overrun. */
             overrun?: (skep.v1.FreezeOverrun.$Properties|null);
 
@@ -12836,6 +12839,9 @@ export namespace skep {
 
                 /** VolumeStandby isDefault */
                 isDefault?: (boolean|null);
+
+                /** VolumeStandby promotedAtMs */
+                promotedAtMs?: (number|null);
 
                 /** VolumeStandby overrun */
                 overrun?: (skep.v1.FreezeOverrun.$Properties|null);

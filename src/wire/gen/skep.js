@@ -19541,6 +19541,7 @@ export const skep = $root.skep = (() => {
             VolumeStandby.prototype.restoredAtMs = null;
             VolumeStandby.prototype.isPaced = null;
             VolumeStandby.prototype.isDefault = null;
+            VolumeStandby.prototype.promotedAtMs = null;
             VolumeStandby.prototype.overrun = null;
             VolumeStandby.prototype.fencedNodeId = null;
             VolumeStandby.prototype.errorCode = null;
@@ -19562,6 +19563,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(VolumeStandby.prototype, "_isDefault", {
                 get: $util.oneOfGetter($oneOfFields = ["isDefault"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VolumeStandby.prototype, "_promotedAtMs", {
+                get: $util.oneOfGetter($oneOfFields = ["promotedAtMs"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -19628,6 +19635,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(320).bool(message.isPaced);
                 if (message.isDefault != null)
                     writer.uint32(328).bool(message.isDefault);
+                if (message.promotedAtMs != null)
+                    writer.uint32(337).double(message.promotedAtMs);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -19789,6 +19798,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.isDefault = reader.bool();
                             message._isDefault = "isDefault";
+                            continue;
+                        }
+                    case 42: {
+                            if (wireType !== 1)
+                                break;
+                            message.promotedAtMs = reader.double();
+                            message._promotedAtMs = "promotedAtMs";
                             continue;
                         }
                     case 21: {

@@ -87,6 +87,15 @@ describe('x-failover', () => {
     )
   })
 
+  it('has no overdue copy while the first one after a failover is on its way', async () => {
+    await deploy('auto')
+    await standby.setState('n1', 'down')
+    standby.stalled.add('receive')
+    while (swarm.moves[0]?.phase !== 'done') await standby.pass(1_000)
+    await standby.pass(10_000)
+    assert.deepEqual(standbyFaults(swarm.manager.store.view(), swarm.manager.clock.nowMs()), [])
+  })
+
   it('is a warning on a single host, and no problem', async () => {
     await standby.setManagers(1)
     await deploy('auto')
