@@ -58,7 +58,7 @@ describe('the standby copy of stacks that set nothing, on two hosts', function (
   })
 
   it('goes with a stack that is removed with its data', async () => {
-    await manager.skep('stack', 'rm', '--volumes', '--purge', '--yes', 'blog')
+    await manager.skep('stack', 'rm', '--volumes', '--purge', 'blog')
     await eventually('one copy is left', () => listCopies().length === 1)
     assert.doesNotMatch(await manager.skep('volume', 'ls', '--all-nodes'), /blog/)
   })

@@ -20,7 +20,8 @@ describe('the key x-failover', () => {
   it('becomes a label of the services, in each spelling that YAML gives it', async () => {
     for (const on of ['true', '"true"', 'on', 'yes']) assert.equal(await labelOf(on), 'auto')
     assert.equal(await labelOf('manual'), 'manual')
-    for (const off of ['false', 'off', '${EMPTY}']) assert.equal(await labelOf(off), undefined)
+    for (const off of ['false', 'off']) assert.equal(await labelOf(off), 'off')
+    assert.equal(await labelOf('${EMPTY}'), undefined)
   })
 
   it('refuses a wrong value, and labels that contradict it', async () => {

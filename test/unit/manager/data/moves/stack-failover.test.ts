@@ -113,7 +113,7 @@ describe('x-failover', () => {
     const ids = placed().map(({ id }) => id)
     await deploy('auto')
     assert.deepEqual(fenced(), ['db', 'web'])
-    await deploy(undefined)
+    await deploy('off')
     assert.deepEqual([copied(), standby.holders, placed().map(({ id, fence }) => fence ?? id)], [[], [], ids])
   })
 
