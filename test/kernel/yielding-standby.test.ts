@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'no
 import { join } from 'node:path'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { KeptRoom } from '#engine/volume/kept/kept-room.js'
-import { makeRoom } from '#engine/volume/room.js'
+import { checkRoom, makeRoom } from '#engine/volume/room.js'
 import { nullLogger } from '#base/log.js'
 import { keptUntilLabel } from '#model/data/kept-volume.js'
 import { systemClock } from '#sys/system-clock.js'
@@ -94,6 +94,15 @@ describe('the room of a default standby copy', function () {
       await standby.finishStandbyStep({ standbyId, step: 'adopt', moveId: 'promotion' })
       assert.ok(readFileSync(join(standby.volumes.folder('data'), 'rows')).equals(rows))
     })
+
+  it('does not count as free once the primary has not answered', async () => {
+    await copy()
+    swarm.delete('primary')
+    const size = sizeOf(freeMegabytes(standby))
+    await checkRoom(standby.root, size)
+    await assert.rejects(makeRoom(standby.root, size, 'live'), /no room/)
+    await assert.rejects(checkRoom(standby.root, size), /no room/)
+  })
 
   it('is kept for a copy that somebody has asked for since', async () => {
     await copy().then(() => copy(false))

@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { withTimeout } from '#base/clock.js'
-import { invalid, StatusError, unavailable } from '#base/errors.js'
+import { invalid, kindOf, StatusError, unavailable } from '#base/errors.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { versionText } from '#engine/volume/capture/send-copy.js'
 import { NoRoomError } from '#engine/volume/room.js'
@@ -30,6 +30,9 @@ const copyDetails = listOf(
   }),
 )
 
+/** A dead host is asked only so often whether its copies may go, because all other kept data waits for its answer. */
+const silenceRestMs = 120_000
+
 type Result = Omit<StandbyReport, 'isDone'>
 
 /** A step that runs, or whose result the leader has not fetched. */
@@ -47,6 +50,8 @@ export class NodeStandbys {
   private readonly copies = new Map<string, StandbyCopies>()
   private readonly turns = new KeyedSequencer()
   private readonly yielding: YieldingCopies
+  /** When each primary last gave no answer, on the monotonic clock. */
+  private readonly silences = new Map<string, number>()
 
   constructor(private readonly deps: StandbyDeps) {
     this.source = new StandbySource(deps)
@@ -159,15 +164,29 @@ export class NodeStandbys {
     }
     const ofStandby = (which: 'good' | 'spare'): Yielding[] =>
       [...this.copies].flatMap(([id, copies]) => {
-        const size = copies.isDefault ? copies.measure(which) : undefined
-        const drop = (): Promise<void> => (which === 'good' ? copies.dropGood() : copies.dropSpare())
+        const mayGo = copies.isDefault && (which === 'spare' || !this.isSilent(copies.primaryId))
+        const size = mayGo ? copies.measure(which) : undefined
+        const drop = (): Promise<void> => (which === 'good' ? this.dropGood(copies) : copies.dropSpare())
         return size ? { size, giveUp: instead(id, drop) } : []
       })
-    const ofPrimary = [...this.source.yielding].map(([id, size]) => ({
+    const ofPrimary = this.source.listYielding().map(([id, size]) => ({
       size,
       giveUp: instead(id, () => this.source.dropLocalCopy(id)),
     }))
     return [...ofStandby('spare'), ...ofPrimary, ...ofStandby('good')]
+  }
+
+  private async dropGood(copies: StandbyCopies): Promise<void> {
+    const { primaryId } = copies
+    if (this.isSilent(primaryId)) throw unavailable('its primary does not answer')
+    await copies.dropGood().catch((thrown: unknown) => {
+      if (kindOf(thrown) === 'unavailable') this.silences.set(primaryId, this.deps.clock.monotonicMs())
+      throw thrown
+    })
+  }
+
+  private isSilent(nodeId: string): boolean {
+    return this.deps.clock.monotonicMs() - (this.silences.get(nodeId) ?? -Infinity) < silenceRestMs
   }
 
   private listStamps(standbyId: string): Pick<Result, 'stamps'> {

@@ -31,7 +31,8 @@ export const standbyFolder = '.standby'
 /** Beside the generations: the btrfs snapshots of each volume that the next round builds on. */
 const receivedFolder = 'received'
 
-const confirmTimeoutMs = 10_000
+/** The primary measures its volumes first. */
+const confirmTimeoutMs = 20_000
 
 export interface Incoming {
   roundId: string
@@ -61,6 +62,11 @@ export class StandbyCopies {
     private readonly id: string,
   ) {
     this.isDefault = this.record.good?.isDefault === true
+  }
+
+  /** The node that the good generation has come from. */
+  get primaryId(): string {
+    return this.record.good?.primaryId ?? ''
   }
 
   /** The room of the generation. Undefined if the node does not have it. */
@@ -140,7 +146,7 @@ export class StandbyCopies {
     const volumes = filled.map(({ name, createdMs }) => ({ name, createdMs }))
     const request: OriginalsRequest = { standbyId: this.id, volumes }
     using limit = new TimeLimit(this.deps.clock, confirmTimeoutMs, () => unavailable('the primary does not answer'))
-    const call = { nodeId: good.primaryId ?? '', service: originalsService, request }
+    const call = { nodeId: this.primaryId, service: originalsService, request }
     const stream = await this.deps.peers.open(call, limit.signal)
     stream
       .on('error', () => undefined)

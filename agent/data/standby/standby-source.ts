@@ -42,7 +42,7 @@ export class StandbySource {
   /** By the id of the record. */
   private readonly offers = new Map<string, Offer>()
   /** The size of the local copy of each default standby copy, by the id of the record. */
-  readonly yielding = new Map<string, TreeSize>()
+  private readonly yielding = new Map<string, TreeSize>()
   /** The last captures of this daemon, which have compared the stamps of the target's copy. By the id of the record. */
   private readonly captured = new Map<string, { targetId: string; names: readonly string[] }>()
 
@@ -172,6 +172,12 @@ export class StandbySource {
   async forget(standbyId: string): Promise<void> {
     this.captured.delete(standbyId)
     await this.dropLocalCopy(standbyId)
+  }
+
+  /** The local copy of volumes that have moved away is removed without a step. */
+  listYielding(): [standbyId: string, size: TreeSize][] {
+    const isHere = (name: string): boolean => this.deps.volumes.has(name)
+    return [...this.yielding].filter(([id]) => this.captured.get(id)?.names.some(isHere) ?? true)
   }
 
   async dropLocalCopy(standbyId: string): Promise<void> {
