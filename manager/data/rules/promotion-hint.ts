@@ -1,6 +1,7 @@
 import { durationAtMost } from '#base/human-duration.js'
 import type { SavedGroup } from '#model/backups/stack-backup.js'
 import { wholeSwarm } from '#model/backups/stack-backup-record.js'
+import { restoreCommand } from '#model/backups/stack-moment.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import { failoverOf } from '#model/data/failover.js'
 import { commandToRestoreElsewhere } from '#model/data/volume-copy.js'
@@ -8,6 +9,7 @@ import { volumeLocationId } from '#model/data/volume-location.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { hasFailedDisk, isDownOrRemoved, NodeState, nodeName } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { findWholeOldCopy } from './dropped-moments.js'
 import { findLostBackups } from './lost-backups.js'
 import { explainWaitForHost, hasLastCopy } from './orderly-stops.js'
 import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
@@ -30,7 +32,11 @@ interface Suggestion {
 
 /** The sentences of `suggestCopies`, without full stops. The newest copy comes first, and `lead` begins its sentence. */
 export function listCopyWays(tx: ReadTx, nodeId: string, volume: string, lead = 'Or run'): string[] {
-  const ways = [suggestStandbyPromotion(tx, nodeId, volume), suggestRestore(tx, nodeId, volume)]
+  const ways = [
+    suggestStandbyPromotion(tx, nodeId, volume),
+    suggestRestore(tx, nodeId, volume),
+    suggestOldCopy(tx, nodeId, volume),
+  ]
     .filter((suggestion) => suggestion !== undefined)
     .sort((a, b) => b.momentMs - a.momentMs)
     .map(({ text }, at) => `${at === 0 ? lead : 'Or run'} ${text}`)
@@ -43,6 +49,15 @@ export function backupRecordsOf(tx: ReadTx, nodeId: string, volume: string): Bac
     .byIdPrefix('volumeBackup', volumeLocationId(volume), Infinity)
     .filter((record) => (tx.get('volumeLocation', record.id) ?? record).nodeId === nodeId)
     .sort((a, b) => (b.last?.timeMs ?? 0) - (a.last?.timeMs ?? 0))
+}
+
+/** After a second failure, the host of the first may have newer data than any backup. */
+function suggestOldCopy(tx: ReadTx, nodeId: string, volume: string): Suggestion | undefined {
+  const move = isDownOrRemoved(tx.get('node', nodeId)) ? findWholeOldCopy(tx, nodeId, volume) : undefined
+  if (!move?.takeover?.moment || isProtected(tx, move.takeover.moment.stack)) return undefined
+  const { moment, momentMs } = move.takeover
+  const text = `"${restoreCommand(moment.stack, moment.id)}" to use the data that ${move.sourceName} had before the failover of ${new Date(move.meta.createdAtMs).toISOString()}, which loses the later writes`
+  return { text, momentMs }
 }
 
 function suggestRestore(tx: ReadTx, nodeId: string, volume: string): Suggestion | undefined {

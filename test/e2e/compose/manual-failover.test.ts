@@ -6,6 +6,7 @@ import { powerCut } from '../../lab/faults.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
 import { converged, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
+import { followAdvice } from '../../support/advice.js'
 import { eventually } from '../../support/eventually.js'
 import { quickService } from '../../support/sources/lab-forge.js'
 
@@ -111,6 +112,7 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
   it('fails over with the one command that status and doctor print', async () => {
     await manager.skep('service', 'rm', 'shop_cache')
     await waitForCopies(['blog_photos', 'blog_posts'], 'blog')
+    await inService('db', 'echo late >/data/late; sync')
     await powerCut(lab, lab.host(2))
     for (const command of ['status', 'doctor']) {
       const advises = async (): Promise<true> => {
@@ -131,5 +133,21 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
       assert.equal(await manager.skep('service', 'exec', `blog_${key}`, 'cat', '/data/row'), key)
     }
     assert.doesNotMatch(output, /waits/)
+  })
+
+  it('advises the data of the first host if the second dies before it has a copy', async () => {
+    const readDoctor = async (): Promise<string> => (await manager.trySkep('doctor')).stdout.replaceAll(/\s+/g, ' ')
+    const polling = { timeoutMs: 90_000, everyMs: 1_000 }
+    // A node that is paused gets no first copy.
+    await manager.skep('node', 'update', '--availability', 'pause', 'h2')
+    await lab.host(2).restart()
+    await eventually('its data is kept aside', async () => /A failover of shop/.test(await readDoctor()), polling)
+    await powerCut(lab, lab.host(3))
+    const findAdvice = async () =>
+      /"skep restore shop --at old-\w+" to use the data that h2/.exec(await readDoctor())?.[0]
+    const advice = await eventually('the old copy is advised', findAdvice, polling)
+    await manager.skep('node', 'update', '--availability', 'active', 'h2')
+    await followAdvice(manager, advice, 'stack-moment.ts: restore --at', { add: ['--yes'] })
+    assert.equal(await inService('db', 'cat /data/late'), 'late')
   })
 })
