@@ -3,18 +3,20 @@ import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { LinkBatch, Links } from '#engine/kernel/link.js'
 import { deleteNetns, inNetns } from '#engine/kernel/netns.js'
-import { cgroupsBelow, cgroupsOf, mountsOf, netnsFilesOf, processesOf, signal } from './lab-paths.js'
+import { cgroupsBelow, cgroupsOf, mountsOf, netnsFilesOf, processesOf, signal, thaw } from './lab-paths.js'
 import type { Lab } from './lab.js'
 import type { LabHost } from './lab-host.js'
 import { eventually } from '../support/eventually.js'
 import { containerIds, nodes, tasks } from './swarm.js'
 
-/** The processes in a host's containers, from its cgroups. */
-export function containerProcesses(lab: Lab, host: LabHost): number[] {
-  const folders = cgroupsOf(lab.name)
+const containerCgroups = (lab: Lab, host: LabHost): string[] =>
+  cgroupsOf(lab.name)
     .flatMap(cgroupsBelow)
     .filter((path) => path.includes(`${host.cgroupParent}/`))
-  return [...new Set(folders.flatMap((path) => readPids(join(path, 'cgroup.procs'))))]
+
+/** The processes in a host's containers, from its cgroups. */
+export function containerProcesses(lab: Lab, host: LabHost): number[] {
+  return [...new Set(containerCgroups(lab, host).flatMap((path) => readPids(join(path, 'cgroup.procs'))))]
 }
 
 /** Simulates a power failure: kills the daemon, the supervisors of its containers and the containers at once. */
@@ -25,6 +27,8 @@ export async function powerOff(lab: Lab, host: LabHost): Promise<void> {
   await eventually(`nothing runs on ${host.name}`, () => {
     const left = [...processesOf(host.folder).map(({ pid }) => pid), ...containerProcesses(lab, host)]
     for (const pid of left) signal(pid, 'SIGKILL')
+    // The power may fail while a copy has frozen the writers.
+    containerCgroups(lab, host).forEach(thaw)
     return left.length === 0
   })
 }

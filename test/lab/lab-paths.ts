@@ -142,7 +142,7 @@ function membersOf(cgroup: string): number[] {
 }
 
 /** With version 1, a frozen process does not end before it is thawed. */
-function thaw(cgroup: string): void {
+export function thaw(cgroup: string): void {
   try {
     writeFileSync(join(cgroup, 'freezer.state'), 'THAWED', { flag: 'r+' })
   } catch {
