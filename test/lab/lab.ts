@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process'
 import { must } from '#base/assert.js'
 import { Links } from '#engine/kernel/link.js'
 import { inNetns } from '#engine/kernel/netns.js'
+import { prepareCgroups } from '#engine/runtime/cgroup/mode.js'
 import {
   anotherDaemonRuns,
   cgroupsBelow,
@@ -89,6 +90,8 @@ export class Lab implements AsyncDisposable {
     // Proxies, web servers and the users of containers read the files that tests and the demo write.
     process.umask(0o022)
     await compileDaemon()
+    // If the first daemon has mounts of its own, the hierarchies that it adds would be missing for all others.
+    prepareCgroups()
     await Lab.sweep()
     const name = `sklab-${process.pid}-${randomBytes(3).toString('hex')}`
     const folder = join(labsFolder(), name)
