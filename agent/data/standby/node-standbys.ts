@@ -6,6 +6,7 @@ import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { versionText } from '#engine/volume/capture/send-copy.js'
 import { NoRoomError } from '#engine/volume/room.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
+import { YieldingCopies, type Yielding } from '#engine/volume/yielding-copies.js'
 import { stepAnswerWithinMs } from '#model/data/volume-move-steps.js'
 import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
 import { count, flag, fraction, listOf, mapOf, shape, text } from '#model/schema/json-check.js'
@@ -13,7 +14,6 @@ import { answerWaitMaxMs } from '#model/questions/question.js'
 import { StandbyCopies, standbyFolder } from './standby-copies.js'
 import { momentService, originalsService, type CopyDetails, type StandbyDeps } from './standby-deps.js'
 import { StandbySource } from './standby-source.js'
-import { YieldingCopies, type Yielding } from './yielding-copies.js'
 
 const copyDetails = listOf(
   shape<Partial<CopyDetails>>({

@@ -110,7 +110,11 @@ const overdueGraceMs = 30_000
 
 /** A copy is overdue when the one after it is due too. */
 export function copyOverdueAtMs(record: VolumeStandby): number {
-  return (record.last?.momentMs ?? record.promotedAtMs ?? record.meta.createdAtMs) + 2 * promisedPeriodMsOf(record) + overdueGraceMs
+  return (
+    (record.last?.momentMs ?? record.promotedAtMs ?? record.meta.createdAtMs) +
+    2 * promisedPeriodMsOf(record) +
+    overdueGraceMs
+  )
 }
 
 /** The time between two copies that a label gives, or else the one that their cost allows, up to a limit. */

@@ -1,14 +1,14 @@
 import { realpath, statfs } from 'node:fs/promises'
-import { withTimeout, type Timer } from '#base/clock.js'
+import { withTimeout, type Clock, type Timer } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
+import type { Logger } from '#base/log.js'
 import { Sequencer } from '#base/sequencer.js'
-import { listMounts } from '#engine/kernel/mount.js'
-import { diskOf } from '#engine/kernel/own-disk.js'
-import { yieldRoom, type YieldingRoom } from '#engine/snapshot/spare-room.js'
-import { waitForFreedRoom } from '#engine/volume/kept/freed-room.js'
-import { isBelowWarning, lowShare } from '#engine/volume/room.js'
-import { sumSizes, type TreeSize } from '#engine/volume/tree-size.js'
-import type { StandbyDeps } from './standby-deps.js'
+import { listMounts } from '../kernel/mount.js'
+import { diskOf } from '../kernel/own-disk.js'
+import { yieldRoom, type YieldingRoom } from '../snapshot/spare-room.js'
+import { waitForFreedRoom } from './kept/freed-room.js'
+import { isBelowWarning, lowShare } from './room.js'
+import { sumSizes, type TreeSize } from './tree-size.js'
 
 /** A part of a default standby copy on this node. */
 export interface Yielding {
@@ -32,7 +32,7 @@ export class YieldingCopies implements YieldingRoom {
 
   /** `list` has first what goes first. */
   constructor(
-    private readonly deps: Pick<StandbyDeps, 'volumes' | 'clock' | 'log'>,
+    private readonly deps: { volumes: { root: string }; clock: Clock; log: Logger },
     private readonly list: () => Yielding[],
   ) {}
 
