@@ -84,6 +84,8 @@ export class ScheduleFixture implements AsyncDisposable {
   /** It is 04:00, so the first night is far away. */
   static async start(): Promise<ScheduleFixture> {
     const swarm = new ScheduleFixture(await TestManager.lead(3))
+    // Its nodes make no standby copies, and weeks pass in its tests.
+    swarm.manager.leaveOut('standby copies')
     await swarm.pass((28 * 60 - ((swarm.manager.clock.nowMs() / 60_000) % (24 * 60))) % (24 * 60))
     await swarm.setUp('/backups', 'first')
     return swarm

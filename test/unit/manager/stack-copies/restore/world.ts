@@ -101,7 +101,8 @@ export class World implements AsyncDisposable {
       images: { isComplete: true, holdersOf: () => [] },
       openCatalog,
     }
-    manager.leaveOut('stack restores')
+    // Its nodes make no standby copies, and days pass in its tests.
+    manager.leaveOut('stack restores', 'standby copies')
     this.control = { ...createMomentControl(this.deps), ...createForkControl(this.deps) }
     this.loop = stackRestoreLoop(this.deps)
     this.loop.start()
