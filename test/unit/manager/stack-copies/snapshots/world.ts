@@ -66,6 +66,8 @@ export async function startWorld(services: ServiceSpec[]) {
       })
       .answer(question, body)
   manager.askNode = askNode
+  // Its nodes make no standby copies, and days pass in its tests.
+  manager.leaveOut('standby copies')
   const [started, migrations] = [new Set<string>(), new Set<string>()]
   manager.agent.behave = ({ id, spec, status }) => {
     const { image = '', args = [] } = spec.container ?? {}
