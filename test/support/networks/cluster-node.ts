@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
-import { join } from 'node:path'
+import { existsSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { deleteNetns, listNetns } from '#engine/kernel/netns.js'
 import { ClusterNames } from '#agent/network/tables/cluster-names.js'
 import { ClusterTables, type TableRow } from '#agent/network/tables/cluster-tables.js'
@@ -97,5 +98,8 @@ export class ClusterNode {
     this.stop()
     for (const folder of [this.netnsDir, this.overlayDir])
       for (const name of listNetns(folder)) deleteNetns(join(folder, name))
+    // An attempt to encrypt makes the namespace of the tunnels before it finds that the kernel cannot.
+    const ofTunnels = join(dirname(this.netnsDir), 'wireguard/netns')
+    if (existsSync(ofTunnels)) deleteNetns(ofTunnels)
   }
 }
