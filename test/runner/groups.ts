@@ -94,14 +94,6 @@ export const gateLabs = [
   'compose/deploy-check',
 ].map((name) => `test/e2e/${name}.test.ts`)
 
-/** With these, the gate takes more than its 30 minutes on two slow cores. */
-export const beyondGate = [
-  'kernel/backup-room',
-  'sim/cluster/all-operation-pairs',
-  'sim/cluster/interrupted-snapshots',
-  'unit/runner/main',
-].map((name) => `test/${name}.test.ts`)
-
 /**
  * The gate is this fixed list, whatever a commit changes. The planted faults test the simulation, not the product.
  * It has only a share of the pairs of operations.
@@ -109,7 +101,7 @@ export const beyondGate = [
 function isInGate(job: Job): boolean {
   if (!('suite' in job) || isShort(job)) return true
   if (job.suite.name === 'e2e') return job.files.some((file) => gateLabs.includes(file))
-  if (job.files.some((file) => beyondGate.includes(file))) return false
+  if (job.files.includes('test/sim/cluster/all-operation-pairs.test.ts')) return false
   return [...everydaySuites, 'kernel'].includes(job.suite.name) && !job.name.startsWith('test/sim/planted/')
 }
 

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { beyondGate, gateLabs, groups, longFiles, mainPathFile } from '#test/runner/groups.js'
+import { gateLabs, groups, longFiles, mainPathFile } from '#test/runner/groups.js'
 import { selectJobs } from '#test/runner/selection.js'
 import { listJobs, needsRoot, root, type Job } from '#test/runner/suites.js'
 
@@ -10,11 +10,11 @@ const names = (jobs: Job[]): string[] => jobs.map(({ name }) => name).sort()
 describe('the choice of tests', () => {
   const [short, long, all] = [groups.short(), groups.long(), groups.all()]
 
-  it('has the short run, the unit and kernel tests but for the longest, and five other labs in the gate', () => {
+  it('has the short run, all unit and kernel tests and five other labs in the gate', () => {
     const gate = names(groups.gate())
     const wanted = [...names([...short, ...['unit', 'kernel', 'generated'].flatMap(listJobs)]), ...gateLabs]
     assert.deepEqual(
-      wanted.filter((name) => !gate.includes(name) && !beyondGate.includes(name)),
+      wanted.filter((name) => !gate.includes(name)),
       [],
     )
     const labs = gate.filter((name) => name.startsWith('test/e2e/') && !names(short).includes(name))
