@@ -68,10 +68,14 @@ export function behindMaxMsOf(standby: VolumeStandby): number {
   return behindMaxMs(promisedPeriodMsOf(standby))
 }
 
-/** Whether the copy has to get the mark `isFarBehind`. Only a primary that is ready counts: fences end the writes of others. */
-export function hasFallenBehind(tx: ReadTx, standby: VolumeStandby, nowMs: number): boolean {
+/** After this time, the copy has to get the mark `isFarBehind`. Only a primary that is ready counts: fences end the writes of others. */
+export function fallsBehindAtMs(tx: ReadTx, standby: VolumeStandby): number {
   const copy = tx.get('node', standby.primaryId)?.status.state === NodeState.ready ? goodCopyOf(standby) : undefined
-  return copy !== undefined && !copy.isFarBehind && nowMs - copy.momentMs > behindMaxMsOf(standby)
+  return copy && !copy.isFarBehind ? copy.momentMs + behindMaxMsOf(standby) : Infinity
+}
+
+export function hasFallenBehind(tx: ReadTx, standby: VolumeStandby, nowMs: number): boolean {
+  return nowMs > fallsBehindAtMs(tx, standby)
 }
 
 /** Why the copy would lose more than an automatic failover may. Undefined if it would not, or there is none. */

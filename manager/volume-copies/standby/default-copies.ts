@@ -26,6 +26,14 @@ export function wantsDefaultCopy(tx: ReadTx, nowMs: number): (service: Service, 
   }
 }
 
+/** The time until a new volume is old enough for `wantsDefaultCopy`. Infinite if none is new. */
+export function nextDefaultCopyInMs(tx: ReadTx, nowMs: number): number {
+  return tx
+    .list('volumeLocation')
+    .map(({ meta }) => meta.createdAtMs + firstCopyAfterMs - nowMs)
+    .reduce((leastMs, inMs) => (inMs > 0 ? Math.min(leastMs, inMs) : leastMs), Infinity)
+}
+
 /** Whether another node has the group's copy, or could take it now. Otherwise nothing is missing that anybody expects. */
 export function hasPlaceForCopy(tx: ReadTx, primaryId: string, group: VolumeGroup): boolean {
   const holderIds: string[] = group.volumes.flatMap((name) => tx.standbysOfVolume(name)).flatMap((one) => one.holderIds)

@@ -73,7 +73,7 @@ export class StandbyRound {
   }
 
   /** Makes a copy on the target, and records it with what `readError` then returns. Only then do older copies go. */
-  async copy(readError: () => string): Promise<void> {
+  async copy(waitMs: number, readError: () => string): Promise<void> {
     const { clock, ids } = this.deps
     const { id, primaryId, targetId, targetName, volumes } = this.record
     const roundId = ids.objectId()
@@ -118,7 +118,7 @@ export class StandbyRound {
       ...stampField(captured.stamp),
       ...(hostStopId !== undefined && { hostStopId }),
       freezes: this.addFreeze(momentMs, captured.pauseMs),
-      pace: this.measurePace(startMs, momentMs, captured.pauseMs),
+      pace: this.measurePace(waitMs, startMs, momentMs, captured.pauseMs),
       ...(mismatch && { mismatch }),
     }
     const notice = describeKept(targetName, received)
@@ -231,13 +231,13 @@ export class StandbyRound {
     return { recent: [...earlier, freeze].slice(-freezesKept) }
   }
 
-  private measurePace(startMs: number, momentMs: number, reportedPauseMs = 0): CopyPace {
+  private measurePace(waitMs: number, startMs: number, momentMs: number, reportedPauseMs = 0): CopyPace {
     const { clock } = this.deps
     const { last, targetId } = this.record
     const roundMs = clock.monotonicMs() - startMs
     const withinRound = (ms: number): number => Math.max(0, Math.min(ms, roundMs))
     const times = { roundMs, pauseMs: withinRound(reportedPauseMs), lagMs: withinRound(clock.nowMs() - momentMs) }
-    return paceAfter(last?.nodeId === targetId ? last.pace : undefined, times)
+    return paceAfter(last?.nodeId === targetId ? last.pace : undefined, { ...times, waitMs })
   }
 
   private async recordOverrun(thrown: unknown): Promise<void> {

@@ -10,8 +10,10 @@ import type { Service } from '#model/service.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { Stack } from '#model/stacks/stack-record.js'
+import { nextDefaultCopyInMs } from './default-copies.js'
 import { asksForCopies, listWanted, type WantedStandby } from './plan.js'
 import { changeStandby, forgetRemovedNodes, recordUnwanted, recordWanted } from './records.js'
+import { RoundQueue } from './round-queue.js'
 import { errorFields, StandbyRound, StepError, textLengthMax, workKeyOf, type RoundDeps } from './round.js'
 import { stackOf } from '../../stacks/rules/members.js'
 import { batch } from '../../store/batch.js'
@@ -22,15 +24,15 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 import { groupsOn, groupWith } from '../../data/moves/groups.js'
 import { sendImages, type ImageTarget } from '../../data/moves/images.js'
 import { listLeavingSlots } from '../../data/moves/stack-standbys.js'
-import { hasFallenBehind } from '../../data/rules/failover-policy.js'
+import { fallsBehindAtMs, hasFallenBehind } from '../../data/rules/failover-policy.js'
 import { isPausing } from '../../data/rules/moving-volumes.js'
 import { isLastCopyDue } from '../../data/rules/orderly-stops.js'
 
 export interface StandbyLoopDeps extends LoopDeps, RoundDeps {}
 
 /** Changes of the store are collected for this long. */
-const tickMs = 500
-/** Whether a node has room for a task changes without a change that this loop follows. */
+const collectMs = 500
+/** Whether a standby node has room for the tasks changes without a change that this loop follows. */
 const planEveryMs = 30_000
 /** It doubles with each failure in a row, up to the time between two copies. */
 const retryMs = 5_000
@@ -42,9 +44,6 @@ const noRoomRetryMs = 15 * 60_000
 const heldCheckMs = 30_000
 /** After so many failures in a row on the target, another node is preferred. */
 const targetFailuresMax = 3
-/** For each kind of round, so that the copy of a large volume holds up no small one. */
-const roundsPerNodeMax = 2
-const shortRoundMaxMs = 5_000
 
 /** The leader keeps this in memory for each record. */
 interface Progress {
@@ -61,8 +60,8 @@ interface Progress {
 interface Round {
   record: VolumeStandby
   progress: Progress
-  /** The keys under which this round counts towards `roundsPerNodeMax`. */
-  slots: string[]
+  /** For how long it was due before it had its turn. */
+  waitMs: number
 }
 
 /** Keeps a record for the volumes that are to have a standby copy, and runs their rounds in the background. */
@@ -82,7 +81,10 @@ class StandbyLoop implements LoopHandler {
   private readonly rounds: Jobs<Round>
   /** Beside the rounds, because the data matters more than a registry that is slow. */
   private readonly imageTransfers: Jobs<Round>
-  private plannedAtMs = -Infinity
+  private readonly queue = new RoundQueue()
+  /** On the monotonic clock. */
+  private planAtMs = -Infinity
+  private isDue = false
 
   constructor(
     private readonly deps: StandbyLoopDeps,
@@ -91,7 +93,10 @@ class StandbyLoop implements LoopHandler {
     this.rounds = loop.jobs({
       run: (round, signal) => this.runRound(round, signal),
       onFailure: (round, thrown) => this.recordFailure(round, thrown),
-      onEnd: ({ progress }) => (progress.endedMs = deps.clock.monotonicMs()),
+      onEnd: ({ progress }) => {
+        progress.endedMs = deps.clock.monotonicMs()
+        this.isDue = true
+      },
     })
     this.imageTransfers = loop.jobs({
       run: (round, signal) => this.sendImages(round, signal),
@@ -108,7 +113,13 @@ class StandbyLoop implements LoopHandler {
     this.nodeIds.clear()
     for (const service of tx.list('service')) this.noteService(service, true)
     for (const { id, description } of tx.list('node')) if (description?.copied) this.nodeIds.add(id)
-    this.plannedAtMs = -Infinity
+    this.planAtMs = -Infinity
+    this.isDue = true
+  }
+
+  clockWasSet(): void {
+    this.planAtMs = -Infinity
+    this.isDue = true
   }
 
   observe(change: StoreChange): void {
@@ -123,11 +134,24 @@ class StandbyLoop implements LoopHandler {
       if (change.object.phase === change.old?.phase) return
     } else if (change.table === 'volumeLocation') {
       if (isThere && change.object.data?.createdMs !== change.old?.data?.createdMs) this.noteIdentity(change.object)
-    } else {
-      if (change.table === 'stack' && hasJustEnded(change.old, change.object)) this.copySoon(change.object.id)
-      return
-    }
-    this.plannedAtMs = -Infinity
+    } else if (change.table === 'stack') {
+      if (!hasJustEnded(change.old, change.object)) return
+      this.copySoon(change.object.id)
+    } else if (change.table === 'volumeStandby') {
+      if (change.action === 'update') return this.checkSoon()
+    } else if (change.table !== 'directoryLocation') return
+    this.planAtMs = -Infinity
+    this.checkSoon()
+  }
+
+  private checkSoon(): void {
+    if (this.hasWork()) this.loop.wakeWithin('check', collectMs, () => (this.isDue = true))
+  }
+
+  private hasWork(): boolean {
+    const view = this.deps.store.view()
+    const askedCount = this.serviceIds.size + this.nodeIds.size + this.progress.size + view.count('volumeStandby')
+    return askedCount > 0 || (this.silentIds.size > 0 && view.count('node') > 1)
   }
 
   private noteService(service: Service, isThere: boolean): void {
@@ -153,18 +177,27 @@ class StandbyLoop implements LoopHandler {
 
   async run(): Promise<void> {
     const { store, clock } = this.deps
-    const hasWork = this.serviceIds.size + this.nodeIds.size + this.progress.size + store.view().count('volumeStandby')
-    const hasDefaults = this.silentIds.size > 0 && store.view().count('node') > 1
-    if (this.loop.hasTimer('tick') || (hasWork === 0 && !hasDefaults)) return
-    this.loop.wakeAfter('tick', tickMs)
-    if (clock.monotonicMs() - this.plannedAtMs >= planEveryMs) await this.plan()
-    const isLate = (record: VolumeStandby): boolean =>
-      !record.isOverdue && record.everyMs > 0 && clock.nowMs() >= copyOverdueAtMs(record)
+    if (!this.isDue) return
+    this.isDue = false
+    if (!this.hasWork()) return
+    if (clock.monotonicMs() >= this.planAtMs) await this.plan()
+    const isLate = (record: VolumeStandby): boolean => clock.nowMs() >= becomesOverdueAtMs(record)
     await batch(store, store.view().list('volumeStandby').filter(isLate), (tx, { id }) =>
       changeStandby(tx, id, (record) => (isLate(record) ? { isOverdue: true } : {})),
     )
     await this.markFarBehind()
-    this.runRounds(store.view())
+    this.sleep(this.runRounds(store.view()))
+  }
+
+  /** Until a round, the plan or a mark is due. */
+  private sleep(nextRoundInMs: number): void {
+    const { store, clock } = this.deps
+    const view = store.view()
+    const markAtMs = view
+      .list('volumeStandby')
+      .reduce((atMs, record) => Math.min(atMs, becomesOverdueAtMs(record), fallsBehindAtMs(view, record)), Infinity)
+    const otherInMs = Math.max(collectMs, Math.min(markAtMs - clock.nowMs(), this.planAtMs - clock.monotonicMs()))
+    this.loop.wakeAfter('check', Math.ceil(Math.min(nextRoundInMs, otherInMs)), () => (this.isDue = true))
   }
 
   /** Every copy gets the mark, because a user may ask for its automatic failover after its primary is lost. */
@@ -181,8 +214,9 @@ class StandbyLoop implements LoopHandler {
 
   private async plan(): Promise<void> {
     const { store, clock, ids } = this.deps
-    this.plannedAtMs = clock.monotonicMs()
     const view = store.view()
+    const defaultInMs = this.silentIds.size > 0 ? nextDefaultCopyInMs(view, clock.nowMs()) : Infinity
+    this.planAtMs = clock.monotonicMs() + defaultInMs
     const services = [...this.serviceIds.union(this.silentIds)].flatMap((id) => view.get('service', id) ?? [])
     const records = view.list('volumeStandby')
     await batch(store, records, (tx, { id }) => forgetRemovedNodes(tx, id))
@@ -201,13 +235,12 @@ class StandbyLoop implements LoopHandler {
     await batch(store, records, (tx, { id, volumes }) => {
       if (!owners.has(id) && !isOutdated(tx, volumes)) recordUnwanted(tx, id)
     })
+    if (store.view().count('volumeStandby') > 0)
+      this.planAtMs = Math.min(this.planAtMs, clock.monotonicMs() + planEveryMs)
   }
 
-  private runRounds(view: ReadTx): void {
-    const busy = new Map<string, number>()
-    const occupy = (slots: readonly string[]): void =>
-      slots.forEach((slot) => busy.set(slot, (busy.get(slot) ?? 0) + 1))
-    for (const { slots } of this.rounds.running()) occupy(slots)
+  /** Returns the time until the next round is due. One that waits for its turn begins when another has ended. */
+  private runRounds(view: ReadTx): number {
     for (const [id, progress] of this.progress) {
       const record = view.get('volumeStandby', id)
       const isCurrent = record !== undefined && workKeyOf(record) === progress.workKey
@@ -215,21 +248,19 @@ class StandbyLoop implements LoopHandler {
       if (!isCurrent && !this.rounds.has(id)) this.progress.delete(id)
       if (!record) for (const known of [this.avoided, this.urgentIds]) known.delete(id)
     }
-    const due = view
+    const planned = view
       .list('volumeStandby')
+      .filter((record) => mayWork(view, record))
       .map((record) => ({
         record,
         atMs: isLastCopyDue(view, record) ? this.lastCopyDueAtMs(record) : this.dueAtMs(record),
       }))
-      .filter(({ record, atMs }) => atMs <= this.deps.clock.monotonicMs() && mayWork(view, record))
       .sort((a, b) => a.atMs - b.atMs)
-    for (const { record } of due) {
-      const kind = kindOfRound(record)
-      const slots = record.everyMs > 0 ? [`${kind} ${record.primaryId}`, `${kind} ${record.targetId}`] : []
-      if (slots.some((slot) => (busy.get(slot) ?? 0) >= roundsPerNodeMax)) continue
-      occupy(slots)
-      this.startRound(record, slots)
-    }
+    const nowMs = this.deps.clock.monotonicMs()
+    const due = planned.flatMap(({ record, atMs }) => (atMs <= nowMs ? record : []))
+    const running = this.rounds.running().map(({ record }) => record)
+    for (const { record, waitMs } of this.queue.admit(due, running, nowMs)) this.startRound(record, waitMs)
+    return (planned[due.length]?.atMs ?? Infinity) - nowMs
   }
 
   /** On the monotonic clock. */
@@ -259,27 +290,27 @@ class StandbyLoop implements LoopHandler {
   private lastCopyDueAtMs({ id }: VolumeStandby): number {
     if (this.rounds.has(id)) return Infinity
     const progress = this.progress.get(id)
-    return progress?.failures ? progress.endedMs + retryMs : 0
+    return progress ? progress.endedMs + (progress.failures > 0 ? retryMs : collectMs) : 0
   }
 
-  private startRound(record: VolumeStandby, slots: string[]): void {
+  private startRound(record: VolumeStandby, waitMs: number): void {
     const fresh = { workKey: workKeyOf(record), startedMs: 0, endedMs: 0, failures: 0, imageError: '' }
     const progress = this.progress.get(record.id) ?? fresh
     progress.startedMs = this.deps.clock.monotonicMs()
     progress.failures++
     this.urgentIds.delete(record.id)
     this.progress.set(record.id, progress)
-    const round = { record, progress, slots }
+    const round = { record, progress, waitMs }
     // Images would not give their room back, so the node of a default copy pulls them when it needs them.
     if (record.everyMs > 0 && !record.isDefault) this.imageTransfers.start(`${record.id} ${progress.workKey}`, round)
     this.rounds.start(record.id, round)
   }
 
-  private async runRound({ record, progress }: Round, signal: AbortSignal): Promise<void> {
+  private async runRound({ record, progress, waitMs }: Round, signal: AbortSignal): Promise<void> {
     const round = new StandbyRound(this.deps, record, signal)
     if (record.everyMs === 0) await round.retire()
     else if (!(await round.isHeld())) {
-      await round.copy(() => progress.imageError)
+      await round.copy(waitMs, () => progress.imageError)
       this.avoided.delete(record.id)
     }
     progress.failures = 0
@@ -296,7 +327,7 @@ class StandbyLoop implements LoopHandler {
       thrown instanceof StepError && thrown.nodeId === targetId && !isPassing && kindOf(thrown) !== 'invalid'
     if (isOfTarget && (failures >= targetFailuresMax || lacksRoom({ ...record, ...errorFields(thrown) }))) {
       this.avoided.set(id, [...new Set([...(this.avoided.get(id) ?? []), targetId])])
-      this.plannedAtMs = -Infinity
+      this.planAtMs = -Infinity
     }
     await this.deps.store.update((tx) =>
       changeStandby(tx, id, (current) => (workKeyOf(current) === workKeyOf(record) ? errorFields(thrown) : {})),
@@ -324,10 +355,8 @@ function hasJustEnded(old: Stack | undefined, { revisions }: Stack): boolean {
   return now?.endedAtMs !== undefined && !now.isScaling && now.endedAtMs !== before?.endedAtMs
 }
 
-/** A round is expected to take as long as the one before it. */
-function kindOfRound({ last, targetId }: VolumeStandby): 'first' | 'long' | 'short' {
-  if (last?.nodeId !== targetId) return 'first'
-  return last.pace.roundMs > shortRoundMaxMs ? 'long' : 'short'
+function becomesOverdueAtMs(record: VolumeStandby): number {
+  return record.isOverdue || record.everyMs === 0 ? Infinity : copyOverdueAtMs(record)
 }
 
 /** A move has the volumes to itself from its pause on, and a promotion needs the copy until it has ended. */

@@ -17,11 +17,16 @@ const growthMax = 3
 /** `earlier` is undefined for the first round to a node, which copies everything, and says nothing about later ones. */
 export function paceAfter(
   earlier: CopyPace | undefined,
-  { roundMs, pauseMs, lagMs }: { roundMs: number; pauseMs: number; lagMs: number },
+  { roundMs, pauseMs, lagMs, waitMs = 0 }: { roundMs: number; pauseMs: number; lagMs: number; waitMs?: number },
 ): CopyPace {
   const costMs = earlier ? pauseMs + slowdown * Math.max(0, roundMs - pauseMs - idleMs) : 0
   const costsMs = [...(earlier?.costsMs ?? []), Math.round(costMs)].slice(-3)
-  return { roundMs: Math.ceil(roundMs), lagMs: Math.ceil(lagMs), costsMs }
+  return {
+    roundMs: Math.ceil(roundMs),
+    lagMs: Math.ceil(lagMs),
+    costsMs,
+    ...(earlier && waitMs > 0 && { waitMs: Math.ceil(waitMs) }),
+  }
 }
 
 /**
@@ -36,9 +41,10 @@ export function plannedPeriodMsOf({ everyMs, isPaced, last }: Paced): number {
 
 /** The time between two copies as it is now. After a slow round, the leader rests for half of `everyMs`. */
 export function periodMsOf(record: Paced): number {
-  const slowMs = (record.last?.pace.roundMs ?? 0) + record.everyMs / 2
+  const { roundMs = 0, waitMs = 0 } = record.last?.pace ?? {}
   const plannedMs = plannedPeriodMsOf(record)
-  return slowMs > plannedMs ? toWholeSeconds(slowMs) : plannedMs
+  const trueMs = Math.max(plannedMs, roundMs + record.everyMs / 2) + waitMs
+  return trueMs > plannedMs ? toWholeSeconds(trueMs) : plannedMs
 }
 
 /** The most writes that a failover loses while the copies keep their pace: those until the next copy is safe. */

@@ -81,6 +81,8 @@ export interface CopyPace {
   lagMs: number
   /** How much of their tasks' time the latest rounds have cost, the oldest first. */
   costsMs: number[]
+  /** For how long the last round had to wait for those of other volumes. */
+  waitMs?: number
 }
 
 /** A volume whose own labels ask for a standby copy, as its node reports it. */

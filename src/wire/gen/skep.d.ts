@@ -13096,6 +13096,9 @@ export namespace skep {
             /** CopyPace costsMs. */
             costsMs: number[];
 
+            /** CopyPace waitMs. */
+            waitMs?: (number|null);
+
             /**
              * Creates a new CopyPace instance using the specified properties.
              * @param [properties] Properties to set
@@ -13136,6 +13139,9 @@ export namespace skep {
 
                 /** CopyPace costsMs */
                 costsMs?: (number[]|null);
+
+                /** CopyPace waitMs */
+                waitMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

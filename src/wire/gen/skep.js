@@ -20205,6 +20205,15 @@ export const skep = $root.skep = (() => {
             CopyPace.prototype.roundMs = 0;
             CopyPace.prototype.lagMs = 0;
             CopyPace.prototype.costsMs = $util.emptyArray;
+            CopyPace.prototype.waitMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(CopyPace.prototype, "_waitMs", {
+                get: $util.oneOfGetter($oneOfFields = ["waitMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             CopyPace.create = function(properties) {
                 return new CopyPace(properties);
@@ -20223,6 +20232,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(17).double(message.lagMs);
                 if (message.costsMs != null && message.costsMs.length)
                     writer.uint32(26).doubles(message.costsMs);
+                if (message.waitMs != null)
+                    writer.uint32(33).double(message.waitMs);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20286,6 +20297,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.costsMs && message.costsMs.length))
                                 message.costsMs = [];
                             message.costsMs.push(reader.double());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            message.waitMs = reader.double();
+                            message._waitMs = "waitMs";
                             continue;
                         }
                     }

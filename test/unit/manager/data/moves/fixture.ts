@@ -247,7 +247,7 @@ export class MoveFixture implements AsyncDisposable {
   }
 }
 
-function specOf(
+export function specOf(
   name: string,
   { volumes = ['data'], image = 'db:1', constraints = [], task, ...over }: Settings,
 ): ServiceSpec {

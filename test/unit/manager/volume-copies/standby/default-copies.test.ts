@@ -46,6 +46,21 @@ describe('the standby copy of a stack that says nothing', function () {
     for (const name of ['db', 'web']) assert.ok(standby.swarm.nodesOf(name).includes('n2'))
   })
 
+  it('wakes the leader only when something is due', async () => {
+    const countRuns = async (): Promise<number> => {
+      const before = standby.loopRuns
+      await standby.pass(100_000)
+      return standby.loopRuns - before
+    }
+    await deploy({ constraints: ['node.id==n1'] }, { constraints: ['node.id==n1'] })
+    assert.deepEqual([copied(), await countRuns()], [[], 0])
+    await standby.swarm.deploy('wiki', { volumes: ['pages'], labels: { [stackLabel]: 'wiki', 'skep.snapshot': 'off' } })
+    await standby.pass(25_000)
+    assert.deepEqual(copied(), ['pages'])
+    const runs = await countRuns()
+    assert.ok(runs <= 12, `${runs} runs for two copies`)
+  })
+
   const exceptions: Record<string, Settings> = {
     'opts out': { labels: { 'skep.failover': 'off' } },
     'has a volume that opts out': withLabels({ 'skep.copies': '1' }, ['files']),

@@ -87,6 +87,10 @@ export class StandbyFixture implements AsyncDisposable {
     return must(this.records[0], 'there is a record')
   }
 
+  get loopRuns(): number {
+    return this.loop?.figures().runs ?? 0
+  }
+
   /** The nodes that have a good copy. */
   get holders(): string[] {
     return [...this.nodes].flatMap(([id, { copies }]) => (copies.size > 0 ? id : []))
