@@ -6,10 +6,10 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { join } from 'node:path'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { checkRsync } from '#engine/volume/rsync.js'
+import { connectedStreams } from '#sys/connected-streams.js'
 import { receiveTree, sendTree } from '#engine/volume/tree-copy.js'
 import { readIfPresent } from '#sys/files.js'
 import { eventually } from '../support/eventually.js'
-import { connectedStreams } from '../support/data/move-node.js'
 
 describe('a copy of a tree by rsync', () => {
   let root: string

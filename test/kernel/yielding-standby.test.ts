@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, statfsSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { KeptRoom } from '#engine/volume/kept/kept-room.js'
@@ -66,6 +66,22 @@ describe('the room of a default standby copy', function () {
     assert.ok(!(await hasCopy()))
     await copy()
     assert.ok(await hasCopy())
+  })
+
+  it('leaves no long queue on the disk of the standby, in the first round and in later ones', async () => {
+    const { dev } = statSync(standby.root)
+    const device = `/sys/dev/block/${(dev >> 8) & 0xfff}:${(dev & 0xff) | ((dev >> 12) & 0xfff00)}`
+    const readWrittenBytes = (): number => 512 * Number(readFileSync(`${device}/stat`, 'utf8').trim().split(/\s+/)[6])
+    let [receivedBytes, aheadBytes] = [readWrittenBytes(), 0]
+    standby.onReceived = (bytes) => (aheadBytes = Math.max(aheadBytes, (receivedBytes += bytes) - readWrittenBytes()))
+    await copy()
+    assert.ok(aheadBytes < 20 * megabyte, `${aheadBytes} bytes have waited for the disk`)
+    // The second generation is made of the first.
+    const before = readWrittenBytes()
+    await standby.finishStandbyStep({ standbyId, roundId: 'next', step: 'prepare', isDefault: true })
+    assert.ok(readWrittenBytes() - before >= rows.length)
+    await copy()
+    assert.deepEqual(standby.warnings, [])
   })
 
   it('goes to a snapshot on the primary', async () => {

@@ -2,12 +2,14 @@ import { existsSync } from 'node:fs'
 import { applyChanges } from '#engine/volume/capture/apply-changes.js'
 import type { CaptureDeps } from '#engine/volume/capture/capturer.js'
 import { ChangeLog } from '#engine/volume/capture/change-log.js'
+import type { Change } from '#engine/volume/capture/changes.js'
 import { RecentMismatch, showsMismatch } from '#engine/volume/capture/mismatch.js'
 import { receiveCopy, receiveDigest, type IncomingCopy } from '#engine/volume/capture/receive-copy.js'
 import { digestTree } from '#engine/volume/capture/tree-digest.js'
+import type { OnBytes } from '#engine/volume/disk-pace.js'
 import { NoRoomError } from '#engine/volume/room.js'
 import { cloneTree } from '#engine/volume/tree-clone.js'
-import { copyTreeLocally } from '#engine/volume/tree-copy.js'
+import { copyTreeAtPace, copyTreeLocally } from '#engine/volume/tree-copy.js'
 import type { CopyDetails } from './standby-deps.js'
 
 /** Describes the spare generation for as long as the good one has this version. */
@@ -38,17 +40,18 @@ export class SpareVolume {
     this.mismatch = new RecentMismatch(deps.clock)
   }
 
-  /** `version` is that of the good generation. Throws `NoRoomError`. */
-  async catchUp(good: string, spare: string, version: string, signal: AbortSignal): Promise<void> {
+  /** `version` is that of the good generation. Without `pace`, it is as fast as the disk. Throws `NoRoomError`. */
+  async catchUp(good: string, spare: string, version: string, signal: AbortSignal, pace?: OnBytes): Promise<void> {
     const { environment, log } = this.deps
     const known = this.known?.version === version ? this.known : undefined
-    const compareAll = (): Promise<void> => copyTreeLocally(good, { folder: spare, isExact: true, environment, signal })
+    const pass = { folder: spare, isExact: true, environment, signal }
     this.known = this.base = undefined
     try {
-      if (!existsSync(spare)) await cloneTree(good, spare, environment, signal)
-      else if (!known?.log?.isComplete) await compareAll()
+      if (!existsSync(spare) && !pace) await cloneTree(good, spare, environment, signal)
+      else if (!existsSync(spare) || !known?.log?.isComplete)
+        await (pace ? copyTreeAtPace(good, pass, pace) : copyTreeLocally(good, pass))
       else {
-        await applyChanges(spare, known.log.replay(good, signal))
+        await applyChanges(spare, atPace(known.log.replay(good, signal), pace))
         if (known.digest !== undefined && known.digest !== (await digestTree(spare, signal))) {
           this.noteMismatch(spare)
           return
@@ -95,5 +98,12 @@ export class SpareVolume {
   private noteMismatch(folder: string): void {
     this.mismatch.note(`the standby copy of volume ${this.name} differed from the moment that it was made of`)
     this.deps.log.error('a standby copy differs from its volume: comparing all of it', { folder })
+  }
+}
+
+async function* atPace(changes: AsyncIterable<Change>, pace: OnBytes | undefined): AsyncGenerator<Change> {
+  for await (const change of changes) {
+    yield change
+    if (change.kind === 'write') await pace?.(change.length)
   }
 }

@@ -5,6 +5,7 @@ import { anySignal } from '#base/abort.js'
 import { TimeLimit } from '#base/clock.js'
 import { conflict, invalid, notFound, unavailable } from '#base/errors.js'
 import { removeCopies, removeOtherCopies } from '#engine/volume/capture/subvolumes.js'
+import { paceForDisk, type OnBytes } from '#engine/volume/disk-pace.js'
 import { hasRoom, makeRoom, NoRoomError, watchRoom, type Claim } from '#engine/volume/room.js'
 import { checkRsync } from '#engine/volume/rsync.js'
 import { canClone } from '#engine/volume/tree-clone.js'
@@ -258,9 +259,10 @@ export class StandbyCopies {
       ({ name }) => this.has(good, name) && !existsSync(this.pathOf(this.spare, name)),
     )
     if (!canShare) await makeRoom(this.pathOf(), sumSizes(missing), this.claim)
+    const pace = canShare ? undefined : this.newPace(signal)
     for (const { name, version } of good.volumes.filter((volume) => this.has(good, volume.name))) {
       const [from, to] = [this.pathOf(good.name, name, '_data'), this.pathOf(this.spare, name, '_data')]
-      await this.spareOf(name).catchUp(from, to, version, signal)
+      await this.spareOf(name).catchUp(from, to, version, signal, pace)
     }
   }
 
@@ -278,6 +280,7 @@ export class StandbyCopies {
     const count = canShare || this.record.good ? 1 : 2
     const added = { bytes: count * wanted.bytes - present.bytes, inodes: count * wanted.inodes - present.inodes }
     await makeRoom(this.pathOf(), added, this.claim)
+    const onBytes = this.newPace(signal) ?? (() => undefined)
     for (const volume of details) {
       const request: MomentRequest = { standbyId: this.id, roundId, volume: volume.name }
       await this.spareOf(volume.name).receive(volume, {
@@ -287,7 +290,7 @@ export class StandbyCopies {
         isExact: true,
         open: (copy) =>
           peers.open({ nodeId: primaryId, service: momentService, request: { ...request, ...copy } }, signal),
-        onBytes: () => undefined,
+        onBytes,
         signal,
       })
     }
@@ -309,6 +312,11 @@ export class StandbyCopies {
       sizes.push(size)
     }
     return sumSizes(sizes)
+  }
+
+  /** Nobody has asked for a default copy, so it leaves the disk to this host's own work. */
+  private newPace(signal: AbortSignal): OnBytes | undefined {
+    return this.isDefault ? paceForDisk(this.pathOf(), this.deps.clock, signal) : undefined
   }
 
   private spareOf(name: string): SpareVolume {

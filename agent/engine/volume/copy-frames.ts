@@ -1,6 +1,7 @@
 import { Socket } from 'node:net'
 import { finished, type Readable, type Writable } from 'node:stream'
 import { internal, unavailable } from '#base/errors.js'
+import type { OnBytes } from './disk-pace.js'
 
 /*
  * The sender of a copy writes frames of a 32-bit length and a program's bytes, then a length of 0, and then a
@@ -47,18 +48,27 @@ export function encodeVerdict(verdict: string): Buffer {
  * Writes the content of the frames to `content` as it arrives, and returns the verdict. If `content` closes early, the
  * rest is dropped. Throws the stream's error, or `unavailable` if the stream ends before the verdict.
  */
-export async function readFrames(
-  stream: Readable,
-  content: Writable,
-  onBytes: (count: number) => void,
-): Promise<string> {
+export async function readFrames(stream: Readable, content: Writable, onBytes: OnBytes): Promise<string> {
   // TLS delivers at most 16 KiB at a time. All that arrives in one turn of the event loop shares a system call.
   const flush = (): void => {
     content.uncork()
     if (content.writableLength > waitingBytesMax && !content.destroyed) stream.pause()
   }
+  let rest: Promise<void> = Promise.resolve()
+  let restCount = 0
+  const resume = (): void => {
+    if (restCount === 0) stream.resume()
+  }
+  const pauseFor = async (wait: Promise<void>): Promise<void> => {
+    restCount++
+    stream.pause()
+    await Promise.all([rest, wait])
+    restCount--
+    resume()
+  }
   const decoder = new FrameDecoder((chunk) => {
-    onBytes(chunk.length)
+    const wait = onBytes(chunk.length)
+    if (wait instanceof Promise) (rest = pauseFor(wait)).catch((thrown: unknown) => stream.destroy(thrown as Error))
     if (!content.writable) return
     if (content.writableCorked === 0) {
       content.cork()
@@ -66,7 +76,7 @@ export async function readFrames(
     }
     content.write(chunk)
   })
-  for (const event of ['drain', 'close']) content.on(event, () => stream.resume())
+  for (const event of ['drain', 'close']) content.on(event, resume)
   stream.on('data', (chunk: Buffer) => {
     decoder.decode(chunk)
     if (decoder.verdict.length > verdictBytesMax)
@@ -75,6 +85,7 @@ export async function readFrames(
   await new Promise<void>((resolve, reject) =>
     finished(stream, { writable: false }, (error) => (error ? reject(error) : resolve())),
   )
+  await rest
   if (decoder.verdict.length === 0) throw unavailable('the connection ended before the copy was complete')
   return decoder.verdict.toString('utf8')
 }

@@ -3,11 +3,13 @@ import { mkdir, rm, writeFile } from 'node:fs/promises'
 import type { Duplex } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { anySignal, onAbort } from '#base/abort.js'
+import { connectedStreams } from '#sys/connected-streams.js'
 import { internal } from '#base/errors.js'
 import { execOk } from '#sys/exec.js'
 import { syncFileSystem } from '../kernel/files.js'
 import { openPipe } from '../kernel/posix-spawn.js'
 import { encodeVerdict, readFrames, writeFrames } from './copy-frames.js'
+import type { OnBytes } from './disk-pace.js'
 import { pipeBytes, programEnvironment, startProgram, type ProgramEnd } from './programs.js'
 import { NoRoomError } from './room.js'
 import { selectForRsync, type TreeSelection } from './tree-selection.js'
@@ -129,7 +131,7 @@ async function chooseExactArguments({ folder, environment, signal }: Pass): Prom
  * the directory must not be a copy that anybody relies on. Uses the file `FOLDER.conf` meanwhile. Throws
  * `NoRoomError`, `unavailable` or the stream's error if that ends early, and `internal` with rsync's messages.
  */
-export async function receiveTree(stream: Duplex, pass: Pass, onBytes: (count: number) => void): Promise<void> {
+export async function receiveTree(stream: Duplex, pass: Pass, onBytes: OnBytes): Promise<void> {
   const config = `${pass.folder}.conf`
   // The reader below gets the error.
   stream.on('error', () => undefined)
@@ -153,7 +155,7 @@ async function runReceiver(
   stream: Duplex,
   config: string,
   { folder, isExact, environment, signal }: Pass,
-  onBytes: (count: number) => void,
+  onBytes: OnBytes,
 ): Promise<void> {
   const failed = new AbortController()
   using either = anySignal(signal, failed.signal)
@@ -205,6 +207,17 @@ export async function copyTreeLocally(source: string, pass: Pass, selection: Tre
   throw /no space left|quota exceeded/i.test(failure)
     ? new NoRoomError('the disk became full during the copy')
     : internal(failure)
+}
+
+/** Like `copyTreeToDisk`, but no faster than `onBytes` allows. */
+export async function copyTreeAtPace(source: string, pass: Pass, onBytes: OnBytes): Promise<void> {
+  await mkdir(pass.folder, { recursive: true })
+  const [sender, receiver] = connectedStreams()
+  // The receiver reports the failures of both.
+  const sent = sendTree(sender, { ...pass, folder: source }).catch((thrown: unknown) =>
+    receiver.destroy(thrown as Error),
+  )
+  await receiveTree(receiver, pass, onBytes).finally(() => sent)
 }
 
 /** Runs `copyTreeLocally`, and resolves once the copy is on disk. */

@@ -1,9 +1,10 @@
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import { Duplex, PassThrough } from 'node:stream'
+import type { Duplex } from 'node:stream'
 import { NodeMoves } from '#agent/data/moves/node-moves.js'
 import { NodeStandbys } from '#agent/data/standby/node-standbys.js'
 import type { Clock } from '#base/clock.js'
+import { connectedStreams } from '#sys/connected-streams.js'
 import { unavailable } from '#base/errors.js'
 import { idSource } from '#base/id.js'
 import { WriteRefusedError, type Bucket, type KeyValueStore } from '#base/key-value.js'
@@ -23,27 +24,6 @@ import { systemRng } from '#sys/system-rng.js'
 import { HostPeers, type PeerRequest } from '#wire/peer/peers.js'
 import { noAnswers } from '../cluster/asked-nodes.js'
 import { MemoryKeyValue } from '../cluster/memory-key-value.js'
-
-/** Two ends of a connection. Destroying one before it has ended fails the other with `unavailable`. */
-export function connectedStreams(): [Duplex, Duplex] {
-  const [there, back] = [new PassThrough(), new PassThrough()]
-  const createEnd = (input: PassThrough, output: PassThrough, other: () => Duplex): Duplex => {
-    const end: Duplex = new Duplex({
-      read: () => void input.resume(),
-      // As with a socket, the writer may use the chunk again after the callback.
-      write: (chunk: Buffer, _encoding, done) => void output.write(Buffer.from(chunk), () => done()),
-      final: (done) => void output.end(() => done()),
-      destroy: (cause, done) => {
-        if (!end.writableFinished || !end.readableEnded) other().destroy(unavailable('the stream was cut'))
-        done(cause)
-      },
-    })
-    input.on('data', (chunk: Buffer) => end.push(chunk) || input.pause()).on('end', () => end.push(null))
-    return end.on('error', () => undefined)
-  }
-  const ends: [Duplex, Duplex] = [createEnd(back, there, () => ends[1]), createEnd(there, back, () => ends[0])]
-  return ends
-}
 
 /** A store whose daemon can be made to die just before or after a write. */
 export class MortalStore implements KeyValueStore {

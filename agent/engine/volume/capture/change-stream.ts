@@ -1,5 +1,6 @@
 import { PassThrough, pipeline, type Readable } from 'node:stream'
 import { internal, invalid, messageOf, unavailable } from '#base/errors.js'
+import type { OnBytes } from '../disk-pace.js'
 import { complete, count, mapOf, text, variants } from '#model/schema/json-check.js'
 import { chunkBytes } from './blocks.js'
 import type { Change } from './changes.js'
@@ -75,7 +76,7 @@ function encodeHeader(header: Header): Buffer {
 }
 
 /** Throws the stream's error, `unavailable` if it ends early, `invalid`, and `internal` with the sender's failure. */
-export async function* decodeChanges(stream: Readable, onBytes: (count: number) => void): AsyncGenerator<Change> {
+export async function* decodeChanges(stream: Readable, onBytes: OnBytes): AsyncGenerator<Change> {
   // The iterator of a byte stream would copy all waiting chunks into a new buffer. It gets the error of the pipeline.
   const queue = new PassThrough({ objectMode: true, highWaterMark: waitingChunksMax / 2 })
   const chunks = pipeline(stream, queue, () => undefined)[Symbol.asyncIterator]() as AsyncIterator<Buffer>
@@ -88,7 +89,8 @@ export async function* decodeChanges(stream: Readable, onBytes: (count: number) 
         const next = await chunks.next()
         if (next.done) throw unavailable('the connection ended before the copy was complete')
         rest = next.value
-        onBytes(rest.length)
+        const wait = onBytes(rest.length)
+        if (wait instanceof Promise) await wait
       }
       const copied = rest.copy(buffer, done, 0, length - done)
       rest = rest.subarray(copied)

@@ -7,6 +7,7 @@ import { CollectionPace } from '#sys/collection-pace.js'
 import { isSubvolume } from '../../kernel/btrfs.js'
 import { setTimes, syncFileSystem } from '../../kernel/files.js'
 import { readFrames } from '../copy-frames.js'
+import type { OnBytes } from '../disk-pace.js'
 import { programEnvironment, startProgram } from '../programs.js'
 import { NoRoomError } from '../room.js'
 import { receiveTree } from '../tree-copy.js'
@@ -40,7 +41,7 @@ export interface IncomingCopy {
   /** See `Pass`. */
   isExact: boolean
   open(wanted: WantedCopy): Promise<Duplex>
-  onBytes: (count: number) => void
+  onBytes: OnBytes
   /** Called if `folder` turns out not to have the version `base`. rsync then repairs it. */
   onMismatch?: () => void
   signal: AbortSignal
@@ -59,9 +60,9 @@ export interface ReceivedCopy {
 export async function receiveCopy(deps: CaptureDeps, given: IncomingCopy): Promise<ReceivedCopy> {
   // TLS puts every 16 KiB into a new buffer. At V8's own pace, collecting them takes half of the receiver's CPU time.
   using pace = new CollectionPace(deps.clock)
-  const onBytes = (count: number): void => {
+  const onBytes: OnBytes = (count) => {
     pace.countStreamed(count)
-    given.onBytes(count)
+    return given.onBytes(count)
   }
   const copy = { ...given, onBytes }
   const { environment, log } = deps
