@@ -4,7 +4,7 @@ import { parseDirectoryPlace } from '#model/data/directory-location.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { generalStopCommand, type RestoredVolumes } from '#model/data/volume-backup.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
-import type { VolumeMove } from '#model/data/volume-move.js'
+import type { Takeover, VolumeMove } from '#model/data/volume-move.js'
 import type { NodeId } from '#model/ids.js'
 import { isDownOrRemoved, NodeState, nodeName, type Node } from '#model/node.js'
 import { taskName } from '#model/task.js'
@@ -99,7 +99,12 @@ export function recordTakeOver(
   tx: WriteTx,
   { ids, clock }: MoveDeps,
   sourceId: string,
-  { volumes, nodeId, momentMs }: Pick<RestoredVolumes, 'volumes' | 'nodeId' | 'momentMs'>,
+  {
+    volumes,
+    nodeId,
+    momentMs,
+    isUndoable,
+  }: Pick<RestoredVolumes, 'volumes' | 'nodeId' | 'momentMs'> & Pick<Takeover, 'isUndoable'>,
   standbyId = '',
 ): VolumeMove {
   const target = resolve(tx, 'node', nodeId)
@@ -123,7 +128,7 @@ export function recordTakeOver(
     totalBytes: 0,
     copiedBytes: 0,
     triedNodeIds: [],
-    takeover: { standbyId, momentMs, isSetAside: false, keptAside: [] },
+    takeover: { standbyId, momentMs, ...(isUndoable && { isUndoable }), isSetAside: false, keptAside: [] },
   })
   return must(tx.get('volumeMove', move.id), 'it was just created')
 }

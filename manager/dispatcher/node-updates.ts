@@ -1,8 +1,10 @@
 import type { Clock } from '#base/clock.js'
+import { isOldCopyId } from '#model/backups/stack-moment.js'
 import { isAddress, isSubnet } from '#model/networks/address-text.js'
 import { copyEveryMaxMs, copyEveryMinMs } from '#model/data/copy-labels.js'
 import { csiDriversMax, type CsiDriver } from '#model/data/csi.js'
 import { mergeCopySettings } from '#model/data/copy-settings.js'
+import { reportedMomentsMax, reportedVolumesMax, type ReportedMoment } from '#model/data/kept-volume.js'
 import { copiedVolumesMax, restoredVolumesMax, type CopiedVolume } from '#model/data/volume-standby.js'
 import { withOutages } from '#model/hosts/outages.js'
 import { deepEqual, reportsEqual } from '#model/schema/equality.js'
@@ -220,6 +222,7 @@ function sanitizeDescription({
   csi,
   copied,
   restored,
+  dropped,
   bootId,
   shutDownBootId,
   hostStop,
@@ -241,6 +244,7 @@ function sanitizeDescription({
           .slice(-restoredVolumesMax),
       },
     }),
+    ...(dropped && { dropped: { moments: dropped.moments.filter(isReportedMoment).slice(0, reportedMomentsMax) } }),
     ...(hostNetworks && {
       hostNetworks: { subnets: hostNetworks.subnets.filter(isHostSubnet).slice(0, hostSubnetsMax) },
     }),
@@ -319,4 +323,11 @@ export async function orphanTasks(store: Store, clock: Clock, nodeId: string, ma
       },
     })
   })
+}
+
+/** Its id becomes a part of printed commands. */
+function isReportedMoment({ id, stack, timeMs, volumes }: ReportedMoment): boolean {
+  const hasNames =
+    volumes.length <= reportedVolumesMax && [stack, ...volumes].every((one) => volumeNamePattern.test(one))
+  return isOldCopyId(id) && hasNames && !Number.isNaN(new Date(timeMs).getTime())
 }

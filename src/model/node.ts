@@ -2,6 +2,7 @@ import type { PathFinding } from './data/path-gap.js'
 import { invalid } from '#base/errors.js'
 import { isSameDriver, type CsiDriver } from './data/csi.js'
 import type { CopySettings } from './data/copy-settings.js'
+import type { ReportedMoment } from './data/kept-volume.js'
 import type { CopiedVolume, RestoredVolume } from './data/volume-standby.js'
 import type { HostStop, OrderlyStop } from './hosts/orderly-stop.js'
 import type { NodeId } from './ids.js'
@@ -123,6 +124,8 @@ export interface NodeDescription {
   bootId?: string
   /** Its latest restores, each of which outdates a standby copy. */
   restored?: { volumes: RestoredVolume[] }
+  /** The old copies that it has kept after takeovers. Absent if there are none. */
+  dropped?: { moments: ReportedMoment[] }
   /** Names the key of the certificate that it uses: see `keyDigestOf`. Absent until a session reports it. */
   keyDigest?: string
 }

@@ -3,16 +3,18 @@ import type { Bucket } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
 import type { CopySettings } from '#model/data/copy-settings.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
+import { listReportedMoments, type ReportedMoment } from '#model/data/kept-volume.js'
 import { restoredVolumesMax, type CopiedVolume, type RestoredVolume } from '#model/data/volume-standby.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { NodeDescription } from '#model/node.js'
 import type { AgentHost } from './agent-host.js'
 import { NodeCopySettings } from './copy-settings.js'
 
-/** Lists in the node's description its volumes whose labels ask for a standby copy, and those that were restored. */
+/** Lists in the node's description its volumes whose labels ask for a standby copy, those that were restored, and old copies. */
 export class CopiedVolumes {
   private described: CopiedVolume[] = []
   private describedSettings: CopySettings[] = []
+  private describedMoments: ReportedMoment[] = []
   private storedSettings: readonly CopySettings[] = []
   private readonly settings: NodeCopySettings
   private onChange: (() => void) | undefined
@@ -35,13 +37,15 @@ export class CopiedVolumes {
     })
   }
 
-  describe(): Pick<NodeDescription, 'copied' | 'copySettings' | 'restored'> {
+  describe(): Pick<NodeDescription, 'copied' | 'copySettings' | 'restored' | 'dropped'> {
     this.describedSettings = this.settings.refresh()
     this.described = this.list()
+    this.describedMoments = this.listMoments()
     const restored = this.restores.get('latest')
     return {
       ...(this.described.length > 0 && { copied: { volumes: this.described } }),
       ...(this.describedSettings.length > 0 && { copySettings: { volumes: this.describedSettings } }),
+      ...(this.describedMoments.length > 0 && { dropped: { moments: this.describedMoments } }),
       ...(restored && { restored: { volumes: restored } }),
     }
   }
@@ -71,7 +75,8 @@ export class CopiedVolumes {
 
   /** Call it after labels have changed, for which there is no event. */
   check(): void {
-    if (!deepEqual([this.list(), this.settings.refresh()], [this.described, this.describedSettings])) this.onChange?.()
+    const described = [this.described, this.describedSettings, this.describedMoments]
+    if (!deepEqual([this.list(), this.settings.refresh(), this.listMoments()], described)) this.onChange?.()
   }
 
   /** Applies the settings that the store has for this node. A missing volume gets its own when it is back. Never rejects. */
@@ -87,5 +92,9 @@ export class CopiedVolumes {
     this.storedSettings = []
     this.changes?.close()
     this.changes = this.onChange = undefined
+  }
+
+  private listMoments(): ReportedMoment[] {
+    return listReportedMoments(this.deps.volumes.listLabels())
   }
 }

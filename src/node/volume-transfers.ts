@@ -35,6 +35,7 @@ export class VolumeTransfers {
       runningUsers,
       directoryWriters: (directory) => findDirectoryWriters(deps.parts, directory, deps.isTask),
       files: deps.parts.engine.context.files,
+      onSuperseded: () => this.copiedVolumes.check(),
       keepMs: deps.config['keep-moved-volumes'] / 1e6,
       environment: process.env,
       clock: deps.clock,

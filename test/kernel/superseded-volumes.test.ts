@@ -46,7 +46,7 @@ describe('a node whose volumes another node has taken over', () => {
     )
     await assertKept()
     assert.match(
-      supersededFindings(node.volumes.listLabels())[0]?.Message ?? '',
+      supersededFindings(node.volumes)[0]?.Message ?? '',
       /^A failover or restore has dropped any writes after .* in the volume \w+.old-move1/,
     )
   })
@@ -65,7 +65,7 @@ describe('a node whose volumes another node has taken over', () => {
     it('does not warn of volumes that equal the copy which went on, and lets them expire', async () => {
       const digests = { ...(await digestOf('data')), ...(await digestOf('logs')) }
       assert.deepEqual(listChanged(await node.finish({ ...step, moment, digests })), [false, false])
-      assert.deepEqual(supersededFindings(node.volumes.listLabels()), [])
+      assert.deepEqual(supersededFindings(node.volumes), [])
       assert.deepEqual(await listExpiring(), keptNames)
     })
 
@@ -86,12 +86,36 @@ describe('a node whose volumes another node has taken over', () => {
       await node.finish({ ...step, moment, volumes: ['logs'], digests: await digestOf('logs') })
       await node.finish({ ...step, moment, volumes: ['data'], moveId: 'move2' })
       assert.deepEqual(await listExpiring(), [])
-      const [finding, ...others] = supersededFindings(node.volumes.listLabels(), 'host2')
+      const [finding, ...others] = supersededFindings(node.volumes, 'host2')
       assert.deepEqual(others, [])
       assert.match(
         finding?.Remedy ?? '',
         /"skep restore shop --at old-0a1b2c3d --as shop-dropped".*"skep --node host2 volume rm data.old-move2 logs.old-move1"/,
       )
+    })
+
+    it('warns once of many failovers, and lets the dropped writes of all but the last expire', async () => {
+      await node.finish({ ...step, moment })
+      for (const name of step.volumes) await node.volumes.ensure({ name, labels: {} })
+      await node.finish({ ...step, moveId: 'move2', ageMs: 0, moment: { ...moment, id: 'old-22222222' } })
+      assert.deepEqual(await listExpiring(), keptNames)
+      const [finding, ...others] = supersededFindings(node.volumes)
+      assert.deepEqual(others, [])
+      assert.match(finding?.Message ?? '', /of one more failover, which expire from \d{4}-/)
+      assert.match(finding?.Remedy ?? '', /--at old-22222222 .*"skep volume rm data.old-move2 logs.old-move2"/)
+    })
+
+    it('keeps earlier dropped writes that a later failover has no copy of', async () => {
+      await node.finish({ ...step, moment })
+      await node.volumes.ensure({ name: 'data', labels: {} })
+      await node.finish({ ...step, moveId: 'move2', volumes: ['data'], moment: { ...moment, id: 'old-22222222' } })
+      assert.deepEqual(await listExpiring(), [])
+      assert.match(supersededFindings(node.volumes)[0]?.Remedy ?? '', /deletes those of 2 failovers/)
+    })
+
+    it('does not call the undo of a restore a failover, and lets it expire', async () => {
+      await node.finish({ ...step, moment, isUndoable: true })
+      assert.deepEqual([supersededFindings(node.volumes), await listExpiring()], [[], keptNames])
     })
   })
 

@@ -1,4 +1,5 @@
 import { lstatSync } from 'node:fs'
+import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import { conflict, invalid, StatusError, unavailable } from '#base/errors.js'
 import { isHalfUnpacked } from '#engine/volume/packed/unpack.js'
@@ -14,8 +15,9 @@ import type { KeptPath } from '#model/backups/kept-read.js'
 import { parseHeld } from '#model/backups/kept-set.js'
 import { leftOutReasons } from '#model/backups/left-out.js'
 import { BoundPaths, type BoundPathsDeps } from './bound-paths.js'
+import { getStandbyVolume, type StandbyOriginDeps } from './standby-origin.js'
 
-export interface FindTreeDeps extends BoundPathsDeps {
+export interface FindTreeDeps extends BoundPathsDeps, StandbyOriginDeps {
   volumes: VolumeStore
   runningUsers(volume: string): string[]
 }
@@ -36,6 +38,7 @@ export async function findTree(deps: FindTreeDeps, wanted: KeptPath): Promise<Fo
   const { kind, name } = parseHeld(wanted.heldAs)
   if (kind === 'set') return findInSet(deps.volumes, name, wanted.source.name)
   if (kind === 'layer') return findLayer(deps, name)
+  if (kind === 'standby') return findInStandby(deps, wanted)
   return kind === 'volume' ? findVolume(deps, name) : findPath(deps, name, wanted.boundPaths)
 }
 
@@ -62,6 +65,11 @@ function findLayer({ layers }: FindTreeDeps, containerId: string): FoundTree {
     if (locate() !== folder) throw unavailable('its container was removed during the read: try again')
   }
   return { tree: plainTree(folder), confirm }
+}
+
+function findInStandby(deps: FindTreeDeps, { heldAs, source }: KeptPath): FoundTree {
+  const locate = (): string => getStandbyVolume(deps, heldAs, source.name).home
+  return { tree: plainTree(join(deps.volumes.root, locate(), '_data')), confirm: locate }
 }
 
 function findVolume(deps: FindTreeDeps, name: string): FoundTree {

@@ -28,6 +28,7 @@ import {
 } from '#engine/volume/directory-swap.js'
 import { describeReplaced } from './replaced-set.js'
 import type { Restorer } from './restorer.js'
+import { listReturnedCopies, settleReturnedCopies, type ReturnedCopy } from './returned-copies.js'
 import { Stager, type StagedData, type StageOrder, type StagerDeps } from './stager.js'
 
 /** This node's part of one restore of a stack. */
@@ -41,6 +42,7 @@ export interface StagedRestore extends StagedData {
   /** The sets that the data comes from, and those among them that the swap uses up. */
   keptIds?: string[]
   consumedIds?: string[]
+  returnedCopies?: ReturnedCopy[]
   swap?: Swap | undefined
   /** Set once the data is in place. */
   result?: ResultOf<'swap'>
@@ -119,6 +121,7 @@ export class StagedRestores implements Disposable {
           unverified: undefined,
           ...(ofSet && { keptIds: [...keptIds, ofSet.keptId] }),
           ...(ofSet?.consumes && { consumedIds: [...consumedIds, ofSet.keptId] }),
+          returnedCopies: [...(this.read(restoreId).returnedCopies ?? []), ...listReturnedCopies(order)],
           volumes: [...volumes, ...staged.volumes],
           directories: [...directories, ...staged.directories],
           ...(staged.layers && { layers: [...layers, ...staged.layers] }),
@@ -298,6 +301,7 @@ export class StagedRestores implements Disposable {
       if (exists(stagedPath)) await this.deps.layers?.provide(layer, name, stagedPath)
     if (replaced) await volumes.kept.takeVolumes(replaced)
     await this.restorer.replace(id, record)
+    await settleReturnedCopies(this.deps, record)
     const result: ResultOf<'swap'> = replaced ? { kept: [], replaced: describeKept(replaced) } : { kept: [...kept] }
     for (const { name } of record.volumes) {
       await volumes.unlock(name, id)

@@ -29,11 +29,13 @@ import {
   restoreFolderOf,
   type StagedDirectory,
 } from '#engine/volume/directory-swap.js'
+import { parseHeld } from '#model/backups/kept-set.js'
 import { openHeldCopy } from './held-origin.js'
 import { openKeptSet, type KeptOriginDeps } from './kept-origin.js'
 import { claimOf, openBackup, type BackupOriginDeps, type OriginSource, type RestoreOrigin } from './restore-origin.js'
 import { checkPlain, type RestoreRecord, type RestorerDeps } from './restorer.js'
 import { checkOfStack } from './stack-backups.js'
+import { openStandbyCopy, type StandbyOriginDeps } from './standby-origin.js'
 
 export type StageOrder = OrderOf<'stage'> | OrderOf<'stageKept'>
 
@@ -41,6 +43,7 @@ export interface StagerDeps
   extends BackupOriginDeps,
     KeptOriginDeps,
     BoundPathsDeps,
+    StandbyOriginDeps,
     Pick<RestorerDeps, 'runningUsers'> {
   ids: IdSource
 }
@@ -187,6 +190,7 @@ export class Stager {
     const names = order.targets.flatMap(({ from }) => from ?? [])
     if (names.length === 0) return undefined
     if (!('keptId' in order)) return openBackup(this.deps, order, names, call)
+    if (parseHeld(order.keptId).kind === 'standby') return openStandbyCopy(this.deps, order, names)
     return (order.held ? openHeldCopy : openKeptSet)(this.deps, order, names, call)
   }
 

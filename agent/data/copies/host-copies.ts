@@ -15,6 +15,7 @@ import {
   keptAsideLabel,
   keptUntilLabel,
   momentLabel,
+  supersededLabel,
 } from '#model/data/kept-volume.js'
 import {
   backedUpWithLabel,
@@ -81,7 +82,7 @@ export class HostCopies {
       if (!(await this.isKeptCopy(name, volume))) continue
       // A database that somebody starts on it to look for rows does not make it a newer copy.
       const marks = readMarks((await volumes.inspect(name)).Labels ?? {})
-      copies.push({ kind: 'kept', ...marks, ...(await this.measure(name, volumes.createdMsOf(name), limit.signal)) })
+      copies.push({ ...marks, kind: 'kept', ...(await this.measure(name, volumes.createdMsOf(name), limit.signal)) })
     }
     const movedTo = isHere ? undefined : this.findDestination(volume)
     const removed = await volumes.removed.list({ name: volume })
@@ -199,7 +200,8 @@ export class HostCopies {
       const path = join(this.deps.volumes.root, standbyFolder, id, good.name, volume, '_data')
       const { bytes, createdMs, labels } = details
       if (!existsSync(path)) return []
-      return [{ kind: 'standby', id, path, timeMs: good.momentMs, bytes, ...identityOf(createdMs, labels) }]
+      const { momentMs: timeMs, roundId } = good
+      return [{ kind: 'standby', id, path, timeMs, roundId, bytes, ...identityOf(createdMs, labels) }]
     })
   }
 
@@ -210,12 +212,14 @@ export class HostCopies {
   }
 }
 
-function readMarks(labels: Record<string, string>): Pick<HeldCopy, 'momentId' | 'hasDroppedWrites' | 'untilMs'> {
+function readMarks(labels: Record<string, string>): Partial<HeldCopy> {
+  const supersededMs = Date.parse(labels[supersededLabel] ?? '')
   const [momentId, untilMs] = [labels[momentLabel], Date.parse(labels[keptUntilLabel] ?? '')]
   return {
     ...(momentId !== undefined && { momentId }),
     ...(labels[changedLaterLabel] === 'true' && { hasDroppedWrites: true }),
     ...(untilMs > 0 && { untilMs }),
+    ...(supersededMs > 0 && { supersededMs }),
   }
 }
 

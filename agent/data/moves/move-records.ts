@@ -65,6 +65,8 @@ export interface MoveDeps extends CaptureDeps {
   /** The running containers that have a directory of the host, or a path in it, for writing. */
   directoryWriters(directory: string): RunningUser[]
   files: HostPaths
+  /** Called when old copies have got the labels of a takeover. */
+  onSuperseded?(): void
   /** How long an old copy is kept. 0 keeps it until it is removed by hand. */
   keepMs: number
 }

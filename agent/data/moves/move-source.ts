@@ -130,6 +130,7 @@ export class MoveSource {
       departure,
       isLossless,
       startsEmpty,
+      isUndoable,
       digests,
       moment,
     }: MoveStep & { step: 'supersede' },
@@ -149,10 +150,12 @@ export class MoveSource {
       const reason = 'is outdated, because another node has taken it over: wait until it has been set aside'
       for (const name of outdated) await volumes.lock(name, { owner: moveId, reason })
       for (const name of outdated) await this.waitForTasks(name, signal)
-      for (const name of outdated) await volumes.setAside(name, asideName(name, moveId))
+      const untilMs = isUndoable ? keptUntilMs(this.deps) : undefined
+      for (const name of outdated) await volumes.setAside(name, asideName(name, moveId), untilMs)
       await this.end(moveId, 'setAside', names)
     }
     const kept: KeptVolume[] = []
+    if (isUndoable) return kept
     for (const name of names.filter((one) => volumes.has(asideName(one, moveId)))) {
       const successor = {
         digest: digests && Object.hasOwn(digests, name) ? digests[name] : undefined,
@@ -162,7 +165,8 @@ export class MoveSource {
       }
       kept.push(await markSuperseded(this.deps, asideName(name, moveId), momentMs, signal, successor))
     }
-    if (moment) await scheduleExpiry(this.deps, moment)
+    if (moment) await scheduleExpiry(this.deps, moment, startsEmpty)
+    this.deps.onSuperseded?.()
     return kept
   }
 

@@ -1,3 +1,4 @@
+import { groupBy } from '#base/group.js'
 import { digestTree } from '#engine/volume/capture/tree-digest.js'
 import { findChangeSince } from '#engine/volume/changed-since.js'
 import {
@@ -64,11 +65,22 @@ async function isProvedUnchanged(
 
 /**
  * The old copies of a moment expire like those of a move if none has dropped writes. Otherwise all stay, because a row
- * may need a file that has not changed.
+ * may need a file that has not changed. Earlier moments of the same volumes then expire in their place, unless the volumes have
+ * started empty in between.
  */
-export async function scheduleExpiry(deps: MoveDeps, { id }: DroppedMoment): Promise<void> {
-  const copies = [...deps.volumes.listLabels()].filter(([, labels]) => labels[momentLabel] === id)
-  const untilMs = copies.every(([, labels]) => labels[changedLaterLabel] === 'false') ? keptUntilMs(deps) : undefined
+export async function scheduleExpiry(deps: MoveDeps, { id }: DroppedMoment, startsEmpty = false): Promise<void> {
+  const marked = [...deps.volumes.listRecords()].filter(([, { labels }]) => labels[momentLabel] !== undefined)
+  const moments = groupBy(marked, ([, { labels }]) => labels[momentLabel])
+  const own = moments.get(id) ?? []
+  const stays = own.some(([, { labels }]) => labels[changedLaterLabel] !== 'false')
+  const names = own.map(([, { keptAside }]) => keptAside?.name)
+  const earlier = [...(stays && !startsEmpty ? moments.values() : [])]
+    .filter((copies) => copies !== own && copies.every(([, { keptAside }]) => names.includes(keptAside?.name)))
+    .flatMap((copies) => copies.filter(([, { keptAside }]) => keptAside?.untilMs === undefined))
+  const untilMs = keptUntilMs(deps)
   // All at once, so that the decision of another move of this moment cannot come in between.
-  await Promise.all(copies.map(([name]) => deps.volumes.keepUntil(name, untilMs)))
+  await Promise.all([
+    ...own.map(([name]) => deps.volumes.keepUntil(name, stays ? undefined : untilMs)),
+    ...earlier.map(([name]) => deps.volumes.keepUntil(name, untilMs)),
+  ])
 }

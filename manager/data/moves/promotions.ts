@@ -13,6 +13,7 @@ import { questions } from '#model/questions/questions.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { taskName } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { listStandbyReaders } from '../../stack-copies/rules/standby-moments.js'
 import { explainRefusal } from '../../stacks/rules/operations/turns.js'
 import { groupsOn, groupWith, isNameInUse } from './groups.js'
 import type { StepDeps } from './steps.js'
@@ -52,6 +53,9 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
   const data = [...standby.volumes, ...volumes]
   const refusal = explainRefusal(tx, 'failover', { stack, data, nodeId: standby.primaryId })
   if (refusal !== undefined) throw refuse(refusal)
+  // A copy beside the stack must not keep the stack down.
+  const reader = listStandbyReaders(tx, standbyId).find(({ kind }) => kind === 'rollback')
+  if (reader) throw refuse(`the restore of stack ${reader.stack} uses its standby copy. Wait until that has ended`)
   const isReady = source?.status.state === NodeState.ready
   const isGone = isReady && standby.volumes.some((name) => hasVanished(tx, source.id, name))
   const isBroken = isReady && !isGone && hasFailedDisk(source)

@@ -74,9 +74,10 @@ export class MoveSteps {
     momentMs,
     isLossless,
     startsEmpty,
+    isUndoable,
     digests,
     moment,
-  }: Pick<Takeover, 'momentMs' | 'isLossless' | 'startsEmpty' | 'digests' | 'moment'>): Promise<KeptVolume[]> {
+  }: Omit<Takeover, 'standbyId' | 'isSetAside' | 'keptAside'>): Promise<KeptVolume[]> {
     const { id, sourceId, volumes } = this.move
     const ageMs = this.deps.clock.nowMs() - momentMs
     const report = await this.runStep(sourceId, {
@@ -85,6 +86,7 @@ export class MoveSteps {
       departure: this.describeDeparture(),
       ...(isLossless && { isLossless }),
       ...(startsEmpty && { startsEmpty }),
+      ...(isUndoable && { isUndoable }),
       ...(digests && { digests: digests.byVolume }),
       ...(moment && { moment }),
     })

@@ -158,7 +158,7 @@ function findWait(tx: ReadTx, move: VolumeMove): string {
 }
 
 /** The standby copy has become the volumes. */
-function forgetPromotedCopy(tx: WriteTx, standbyId: string, nowMs: number): void {
+export function forgetPromotedCopy(tx: WriteTx, standbyId: string, nowMs: number): void {
   const standby = tx.get('volumeStandby', standbyId)
   if (!standby) return
   const { last: _, ...withoutCopy } = standby

@@ -1,10 +1,8 @@
 /* What one outage of a node has cost a stack is one moment, even if its volumes have failed over one by one. */
 import { createHash } from 'node:crypto'
 import { oldCopyIdPrefix } from '#model/backups/stack-moment.js'
-import { originalNameOf, type DroppedMoment } from '#model/data/kept-volume.js'
+import type { DroppedMoment } from '#model/data/kept-volume.js'
 import { awaitsSource, type VolumeMove } from '#model/data/volume-move.js'
-import { isOpenProblem } from '#model/monitoring/problem.js'
-import { NodeState } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
@@ -33,31 +31,4 @@ export function assignMoment(tx: WriteTx, moveId: string): DroppedMoment | undef
   for (const one of together)
     if (one.takeover && !one.takeover.moment) tx.update('volumeMove', { ...one, takeover: { ...one.takeover, moment } })
   return moment
-}
-
-/**
- * The last failover of the volume whose old copies could stand in for all that the stack has on the lost node. The warning of
- * their node shows that nobody has removed them.
- */
-export function findWholeOldCopy(tx: ReadTx, lostId: string, volume: string): VolumeMove | undefined {
-  const isWhole = ({ takeover, cause, sourceId }: VolumeMove): boolean => {
-    const { id, stack = '' } = takeover?.moment ?? {}
-    if (stack === '' || cause === 'restore' || sourceId === lostId) return false
-    if (tx.get('node', sourceId)?.status.state !== NodeState.ready) return false
-    const kept = tx
-      .list('volumeMove')
-      .flatMap((one) => (one.takeover?.moment?.id === id && one.takeover?.keptAside) || [])
-      .map(({ name }) => name)
-    const isReported = tx
-      .byIdPrefix('problem', 'volume-kept-aside/', Infinity)
-      .some((one) => isOpenProblem(one) && one.nodeId === sourceId && kept.includes(one.subject.id))
-    const lost = tx
-      .list('volumeLocation')
-      .filter((one) => one.nodeId === lostId && tx.get('service', one.serviceId)?.spec.labels[stackLabel] === stack)
-    return isReported && lost.every((one) => kept.map(originalNameOf).includes(one.volume))
-  }
-  return tx
-    .movesOfVolume(volume)
-    .toSorted((a, b) => a.meta.createdAtMs - b.meta.createdAtMs)
-    .findLast(isWhole)
 }

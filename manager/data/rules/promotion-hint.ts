@@ -1,20 +1,20 @@
 import { durationAtMost } from '#base/human-duration.js'
 import type { SavedGroup } from '#model/backups/stack-backup.js'
-import { wholeSwarm } from '#model/backups/stack-backup-record.js'
-import { restoreCommand } from '#model/backups/stack-moment.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import { failoverOf } from '#model/data/failover.js'
 import { commandToRestoreElsewhere } from '#model/data/volume-copy.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
-import { hasFailedDisk, isDownOrRemoved, NodeState, nodeName } from '#model/node.js'
+import { Availability, hasFailedDisk, isDownOrRemoved, NodeState, nodeName } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { findWholeOldCopy } from './dropped-moments.js'
 import { findLostBackups } from './lost-backups.js'
 import { explainWaitForHost, hasLastCopy } from './orderly-stops.js'
 import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
-import { findWayBack, isBackup } from '../../stack-copies/rules/way-back-advice.js'
-import { isProtected } from '../../stacks/rules/protection.js'
+import { findBackupOfLost, findMomentOnNodes, type LostData } from '../../stack-copies/rules/lost-data-moments.js'
+import { hasMixedData } from '../../stack-copies/rules/restore-gates.js'
+import { stackOf } from '../../stacks/rules/members.js'
+import { isBeingRestored } from '../../stacks/rules/operations/activities.js'
+import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** Continues the remedy for a volume that its node has lost, or that is lost with its node. Empty if the store knows no copy. */
@@ -32,10 +32,15 @@ interface Suggestion {
 
 /** The sentences of `suggestCopies`, without full stops. The newest copy comes first, and `lead` begins its sentence. */
 export function listCopyWays(tx: ReadTx, nodeId: string, volume: string, lead = 'Or run'): string[] {
+  const stack = findStackOf(tx, nodeId, volume)
+  // All these commands are refused then, and the restore names its own way out.
+  if (stack !== undefined && (isBeingRestored(tx, stack) || hasMixedData(tx, stack))) return []
+  const lost = stack !== undefined && isDownOrRemoved(tx.get('node', nodeId)) ? { stack, nodeId, volume } : undefined
+  const onNodes = lost && suggestMoment(tx, lost)
   const ways = [
-    suggestStandbyPromotion(tx, nodeId, volume),
-    suggestRestore(tx, nodeId, volume),
-    suggestOldCopy(tx, nodeId, volume),
+    onNodes?.isStandby ? undefined : suggestStandbyPromotion(tx, nodeId, volume),
+    suggestRestore(tx, nodeId, volume, lost),
+    onNodes,
   ]
     .filter((suggestion) => suggestion !== undefined)
     .sort((a, b) => b.momentMs - a.momentMs)
@@ -51,37 +56,50 @@ export function backupRecordsOf(tx: ReadTx, nodeId: string, volume: string): Bac
     .sort((a, b) => (b.last?.timeMs ?? 0) - (a.last?.timeMs ?? 0))
 }
 
-/** After a second failure, the host of the first may have newer data than any backup. */
-function suggestOldCopy(tx: ReadTx, nodeId: string, volume: string): Suggestion | undefined {
-  const move = isDownOrRemoved(tx.get('node', nodeId)) ? findWholeOldCopy(tx, nodeId, volume) : undefined
-  if (!move?.takeover?.moment || isProtected(tx, move.takeover.moment.stack)) return undefined
-  const { moment, momentMs } = move.takeover
-  const text = `"${restoreCommand(moment.stack, moment.id)}" to use the data that ${move.sourceName} had before the failover of ${new Date(move.meta.createdAtMs).toISOString()}, which loses the later writes`
-  return { text, momentMs }
+function findStackOf(tx: ReadTx, nodeId: string, volume: string): string | undefined {
+  return tx
+    .byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
+    .map((record) => (record.nodeId === nodeId ? stackOf(tx.byName('service', record.serviceName)) : undefined))
+    .find(Boolean)
 }
 
-function suggestRestore(tx: ReadTx, nodeId: string, volume: string): Suggestion | undefined {
+/** A standby copy that somebody has asked for is promoted, as its deployment has said, and so is one that loses nothing. */
+function suggestMoment(tx: ReadTx, lost: LostData): (Suggestion & { isStandby: boolean }) | undefined {
+  const standby = tx.standbysOfVolume(lost.volume).find(({ primaryId }) => primaryId === lost.nodeId)
+  const way = findMomentOnNodes(tx, lost, standby?.isDefault === true && !hasLastCopy(tx, standby))
+  if (!way) return undefined
+  const { kind, timeMs, data, command } = way
+  const nodes = [...new Set(data.flatMap(({ nodeId }) => tx.get('node', nodeId) ?? []))]
+  const [hosts, time] = [nodes.map(nodeName).join(', '), new Date(timeMs).toISOString()]
+  const first = nodes
+    .filter(({ spec }) => spec.availability !== Availability.active)
+    .map((node) => `"skep node update --availability active ${nodeReference(tx, node.id, nodeName(node))}" and then `)
+  const use =
+    kind === 'old-copy'
+      ? `use the data that ${hosts} had before the failover to a copy of ${time}, which loses the later writes`
+      : `return ${lost.stack} to its ${kind === 'standby' ? 'standby copy' : 'snapshot'} on ${hosts}, which loses the writes after ${time}`
+  return { text: `${first.join('')}${command} to ${use}`, momentMs: timeMs, isStandby: kind === 'standby' }
+}
+
+function suggestRestore(tx: ReadTx, nodeId: string, volume: string, lost?: LostData): Suggestion | undefined {
   const last = backupRecordsOf(tx, nodeId, volume)[0]?.last
   if (!last || findLostBackups(tx)(last)) return undefined
   const node = tx.get('node', nodeId)
   const isUsable = node?.status.state === NodeState.ready && !hasFailedDisk(node)
-  const ofStack = isDownOrRemoved(node) && suggestStackRestore(tx, nodeId, volume, last.timeMs)
+  const ofStack = lost && suggestStackRestore(tx, lost, last.timeMs)
   if (ofStack) return ofStack
   const command = isUsable ? `"skep volume restore ${volume}"` : commandToRestoreElsewhere(volume)
   const text = `${command} to use the backup of ${new Date(last.timeMs).toISOString()}, which loses the later writes`
   return { text, momentMs: last.timeMs }
 }
 
-/**
- * For a stack whose saved data was all on the lost node. Any other would lose the later writes to its healthy data too, so
- * the restore of the single volume is the better advice there. A restored swarm may not know the newest backup.
- */
-function suggestStackRestore(tx: ReadTx, nodeId: string, volume: string, sinceMs: number): Suggestion | undefined {
+/** A restored swarm may not know the newest backup. */
+function suggestStackRestore(tx: ReadTx, lost: LostData, sinceMs: number): Suggestion | undefined {
+  const { stack, volume } = lost
   const hasVolume = (group: SavedGroup): boolean =>
     group.timeMs >= sinceMs && group.sources.some(({ name }) => name === volume)
-  const stack = tx.list('stackBackup').find(({ id, last }) => id !== wholeSwarm && last?.data.some(hasVolume))?.id
-  if (stack === undefined || isProtected(tx, stack) || holdsSchedules(tx)) return undefined
-  const way = findWayBack(tx, stack, (one) => isBackup(one) && one.data.every((group) => group.nodeId === nodeId))
+  if (!tx.get('stackBackup', stack)?.last?.data.some(hasVolume) || holdsSchedules(tx)) return undefined
+  const way = findBackupOfLost(tx, lost)
   if (!way) return undefined
   const text = `${way.command} to return ${stack} to its backup of ${new Date(way.timeMs).toISOString()}, which loses the later writes`
   return { text, momentMs: sinceMs }
@@ -99,7 +117,7 @@ function nameForPromotion(tx: ReadTx, nodeId: string, volume: string, { isDefaul
 function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): Suggestion | undefined {
   const standby = tx.standbysOfVolume(volume).find(({ primaryId }) => primaryId === nodeId)
   const copy = standby && goodCopyOf(standby)
-  if (!copy || !tx.get('node', copy.nodeId)) return undefined
+  if (!copy || isDownOrRemoved(tx.get('node', copy.nodeId))) return undefined
   const node = tx.get('node', nodeId)
   // A node's record changes when it is found down, and perhaps later.
   const seconds = node?.status.state === NodeState.down ? Math.ceil((node.meta.updatedAtMs - copy.momentMs) / 1000) : 0

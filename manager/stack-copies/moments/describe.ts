@@ -14,6 +14,8 @@ export interface NodeMoment {
   reason: string
   description: StackDescription
   expiresAtMs: number
+  /** Sentences for the plan of its restore. */
+  notes?: string[]
   /** Of a removal: the stored variables that the stack had. */
   variables?: Record<string, string> | undefined
   /** Absent for data that no snapshot names. */

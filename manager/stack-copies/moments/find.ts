@@ -1,7 +1,7 @@
 import { TimeLimit } from '#base/clock.js'
 import { conflict, notFound, unavailable } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
-import { oldCopyIdPrefix, removalMomentId } from '#model/backups/stack-moment.js'
+import { isHeldMomentId } from '#model/backups/stack-moment.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import type { ReadTx } from '../../store/store.js'
 import type { RestoreDeps } from '../restore/steps.js'
@@ -20,7 +20,7 @@ export const findSnapshot = (tx: ReadTx, stack: string, id: string, actor: Actor
 
 /** Asks the nodes, which may have deleted a part unnoticed. Throws unless the moment is still there. */
 export async function findOnNodes(deps: RestoreDeps, { original, id, actor }: Choice): Promise<NodeMoment> {
-  if (id === removalMomentId || id.startsWith(oldCopyIdPrefix)) {
+  if (isHeldMomentId(id)) {
     using limit = new TimeLimit(deps.clock, nodesTimeoutMs, () =>
       unavailable('the nodes are slow to answer: try again'),
     )

@@ -1,20 +1,18 @@
-/* The moments that no snapshot records: a removal, volumes that were set aside or removed one by one, and left files. */
+/* The moments that no snapshot records: a removal, standby copies, volumes that were set aside or removed one by one, and left files. */
 import { must } from '#base/assert.js'
 import { groupBy } from '#base/group.js'
-import { Semaphore } from '#base/semaphore.js'
 import type { Actor } from '#model/access/actor.js'
 import { heldAtPath, heldInVolume } from '#model/backups/kept-set.js'
 import { listFilledLayers } from '#model/backups/saved-layers.js'
 import type { SavedGroup, SavedSource, StackDescription } from '#model/backups/stack-backup.js'
 import { isOldCopyId, removalMomentId, removalReason, type MomentList } from '#model/backups/stack-moment.js'
 import { removalKeptForMs, type StackSnapshot } from '#model/backups/stack-snapshot.js'
-import { momentMsOf } from '#model/data/volume-copy.js'
 import { nodeName } from '#model/node.js'
 import { oldCopyIdOf } from '../../data/rules/dropped-moments.js'
 import { membersOf, stackOf } from '../../stacks/rules/members.js'
 import type { ReadTx } from '../../store/store.js'
 import { rightsOf } from '../../users/rules/rights.js'
-import { listNodeCopies, type CopiesDeps } from '../../volume-copies/inventory/list-copies.js'
+import type { CopiesDeps } from '../../volume-copies/inventory/list-copies.js'
 import { findFormerStack } from '../rules/former-data.js'
 import { findLeftLayers, withFinalLayers, type LeftLayers } from '../rules/left-layers.js'
 import {
@@ -29,23 +27,10 @@ import { describeForSnapshot, describeWithAllData } from '../rules/snapshot-cont
 import { withData } from '../rules/snapshot-parts.js'
 import { listAllSnapshots } from '../rules/snapshots.js'
 import type { NodeMoment } from './describe.js'
+import { describeCodeOf } from './earlier-code.js'
+import { listHeldVolumes, withHeldVolumes, type HeldVolume } from './held-volumes.js'
 import { describeLeftFiles } from './left-files.js'
-
-const askedAtOnce = 4
-
-interface HeldVolume {
-  volume: string
-  heldAs: string
-  isRemoved: boolean
-  /** The volumes that were set aside together share it. */
-  occasion: string
-  hasDroppedWrites?: boolean | undefined
-  untilMs?: number | undefined
-  nodeId: string
-  nodeName: string
-  timeMs: number
-  bytes: number
-}
+import { describeStandbyCopies } from './standby-copies.js'
 
 export interface HeldMoments extends Pick<MomentList, 'unasked'> {
   moments: NodeMoment[]
@@ -94,14 +79,17 @@ export async function findHeldMoments(
     named.map((one) => ('cause' in one ? withFinalLayers(tx, one, left) : one).description),
   )
   const used = new Set(named.flatMap(({ description }) => description.data.flatMap(listHeldKeys)))
-  // An old copy does not say whose it was.
-  const others = held.filter((one) => !used.has(keyOf(one.nodeId, one.heldAs)) && (isAdmin || one.isRemoved))
+  const others = held
+    // A node's warning names the id of its dropped writes, so that id counts even if they are the undo of a restore too.
+    .filter((one) => isOldCopyId(one.occasion) || !used.has(keyOf(one.nodeId, one.heldAs)))
+    // An old copy does not say whose it was.
+    .filter(({ kind }) => kind === 'removed' || (kind === 'kept' && isAdmin))
   const ofOthers = [...groupBy(others, ({ nodeId, occasion }) => keyOf(nodeId, occasion))].flatMap(
-    ([key, volumes]) => describeOldCopies(present, key, volumes) ?? [],
+    ([key, volumes]) => describeOldCopies(tx, present, key, volumes) ?? [],
   )
   const isAsked = (nodeId: string): boolean => !unasked.some(({ place }) => place === findNodeName(tx, nodeId))
   return {
-    moments: [...ofRemovals, ...ofOthers, ...ofFiles],
+    moments: [...describeStandbyCopies(tx, present, held), ...ofRemovals, ...ofOthers, ...ofFiles],
     left,
     unasked: [...unasked, ...left.unasked.filter(({ place }) => !unasked.some((one) => one.place === place))],
     isMissing: (nodeId, heldAs) =>
@@ -141,45 +129,6 @@ function listUsableRemovals(tx: ReadTx, stack: string, actor: Actor): StackSnaps
   )
 }
 
-async function listHeldVolumes(
-  deps: CopiesDeps,
-  names: readonly string[],
-  deployer: string | undefined,
-  signal: AbortSignal,
-) {
-  const held: HeldVolume[] = []
-  const unasked = new Map<string, string>()
-  const askFor = async (volume: string): Promise<void> => {
-    const { Copies, Unasked, lineage } = await listNodeCopies(deps, volume, signal, deployer)
-    for (const { Place, Reason } of Unasked) unasked.set(Place, Reason)
-    for (const copy of Copies.filter(({ Kind, InReach }) => InReach && (Kind === 'kept' || Kind === 'removed'))) {
-      const { ID: id, NodeID: nodeId, NodeName: host, Bytes: bytes = 0 } = copy
-      // The clock of a node may differ from the leader's, which has dated the stack's removal.
-      const ageMs = lineage.answers.get(nodeId)?.removed?.find((one) => one.id === id)?.ageMs
-      const { momentId, hasDroppedWrites, untilMs } =
-        lineage.answers.get(nodeId)?.copies.find((one) => one.id === id) ?? {}
-      const found =
-        ageMs === undefined
-          ? {
-              heldAs: heldInVolume(id),
-              isRemoved: false,
-              occasion: momentId !== undefined && isOldCopyId(momentId) ? momentId : id.slice(id.lastIndexOf('.')),
-              hasDroppedWrites,
-              untilMs,
-              timeMs: momentMsOf(copy),
-            }
-          : { heldAs: id, isRemoved: true, occasion: id, timeMs: deps.clock.nowMs() - ageMs }
-      held.push({ volume, nodeId, nodeName: host, bytes, ...found })
-    }
-  }
-  const turns = new Semaphore(askedAtOnce)
-  await Promise.all(names.map((name) => turns.run(() => askFor(name), signal)))
-  return {
-    held: held.sort((a, b) => a.timeMs - b.timeMs),
-    unasked: [...unasked].map(([place, reason]) => ({ place, reason })),
-  }
-}
-
 /**
  * While the stack is removed, its data is where it was, unless that was removed too. Once it is deployed again, only the
  * removed volumes still are as they were.
@@ -195,7 +144,7 @@ function describeRemoval(tx: ReadTx, removal: StackSnapshot, held: readonly Held
     const sources = group.sources.flatMap((source): SavedSource[] => {
       const { name, path } = source
       const copy = held.find(
-        (one) => one.isRemoved && one.volume === name && one.nodeId === group.nodeId && isOfIt(one),
+        (one) => one.kind === 'removed' && one.volume === name && one.nodeId === group.nodeId && isOfIt(one),
       )
       if (copy) return [{ ...source, heldAs: copy.heldAs, bytes: copy.bytes }]
       return isRemoved ? [{ ...source, heldAs: path === undefined ? heldInVolume(name) : heldAtPath(path) }] : []
@@ -215,25 +164,23 @@ function describeRemoval(tx: ReadTx, removal: StackSnapshot, held: readonly Held
   }
 }
 
-/** Nobody knows the code that has written them, so they get the present one. */
+/**
+ * After a takeover, they have all that their node has written, so they get the code of the last deployment that had begun by
+ * then. Nobody knows the code of other old copies, so they get the present one.
+ */
 function describeOldCopies(
+  tx: ReadTx,
   present: StackDescription,
   key: string,
   volumes: readonly HeldVolume[],
 ): NodeMoment | undefined {
-  const { nodeId, nodeName: host, isRemoved, occasion } = must(volumes[0], 'a group has a member')
-  const timeMs = Math.max(...volumes.map((one) => one.timeMs))
-  const findGroup = ({ volume }: HeldVolume): SavedGroup | undefined => {
-    const groups = present.data.filter(({ sources }) => sources.some(({ name }) => name === volume))
-    return groups.find((group) => group.nodeId === nodeId) ?? (groups.length === 1 ? groups[0] : undefined)
-  }
-  const data = present.data.flatMap(({ role: _, ...group }) => {
-    const own = volumes.filter((one) => findGroup(one)?.snapshotId === group.snapshotId)
-    const sources = own.map(({ volume: name, heldAs, bytes }) => ({ name, series: '', bytes, heldAs }))
-    return sources.length > 0 ? [{ ...group, nodeId, nodeName: host, timeMs, sources }] : []
-  })
+  const { nodeId, kind, occasion } = must(volumes[0], 'a group has a member')
   // A volume without a time is empty.
-  if (data.length === 0 || timeMs === 0) return undefined
+  if (volumes.every((one) => one.timeMs === 0)) return undefined
+  const timeMs = Math.max(...volumes.flatMap((one) => [one.timeMs, one.supersededMs ?? 0]))
+  const code = isOldCopyId(occasion) ? describeCodeOf(tx, present, (revision) => revision.timeMs <= timeMs) : present
+  const description = withHeldVolumes(code, volumes, nodeId, timeMs)
+  if (description.data.length === 0) return undefined
   const ofAside = volumes.some((one) => one.hasDroppedWrites)
     ? 'with the writes that a failover dropped'
     : 'set aside by a failover, move or restore'
@@ -241,8 +188,8 @@ function describeOldCopies(
   return {
     id: isOldCopyId(occasion) ? occasion : oldCopyIdOf(key),
     kind: 'old-copy',
-    reason: isRemoved ? 'a removed volume' : ofAside,
-    description: withData({ ...present, timeMs }, data),
-    expiresAtMs: isRemoved ? timeMs + removalKeptForMs : untilMs < Infinity ? untilMs : 0,
+    reason: kind === 'removed' ? 'a removed volume' : ofAside,
+    description,
+    expiresAtMs: kind === 'removed' ? timeMs + removalKeptForMs : untilMs < Infinity ? untilMs : 0,
   }
 }

@@ -12,7 +12,7 @@ import { addMissingVariables } from '../../stacks/rules/source.js'
 import type { ReadTx } from '../../store/store.js'
 import { findSnapshotOf } from '../restore/from-snapshot.js'
 import { listMissingImages } from '../restore/missing-images.js'
-import { checkMayRestore, checkRestoreTurn, checkStandaloneUsers } from '../restore/obstacles.js'
+import { checkMayRestore, checkRestoreTurn, checkStandaloneUsers, choiceIdOf } from '../restore/obstacles.js'
 import { planRestore } from '../restore/plan.js'
 import {
   describeConsumption,
@@ -45,15 +45,14 @@ const orderOf = (stack: string, backupId: string, actor: Actor): RestoreOrder =>
   actor,
 })
 
-/** A moment without a snapshot gets a record of this id when its restore begins. */
-const choiceIdOf = ({ id, stack }: Choice): string => `${id}.${stack}`
+/** A snapshot that has lost a part is another plan, and so is a newer standby copy. */
+function planIdFor(tx: ReadTx, choice: Choice, { kind, snapshot, description: { data } }: NodeMoment): string {
+  const rounds = kind === 'standby' ? data.flatMap(({ sources }) => sources.map(({ heldAs }) => heldAs)) : []
+  return planIdOf(tx, choice.stack, [snapshot?.id ?? choiceIdOf(choice), data.length, ...rounds].join(' '))
+}
 
-/** A snapshot that has lost a part is another plan. */
-const planIdFor = (tx: ReadTx, choice: Choice, { snapshot, description }: NodeMoment): string =>
-  planIdOf(tx, choice.stack, `${snapshot?.id ?? choiceIdOf(choice)} ${description.data.length}`)
-
-export function checkMayBegin(tx: ReadTx, stack: string, actor: Actor): void {
-  checkRestoreTurn(tx, orderOf(stack, '', actor), [])
+export function checkMayBegin(tx: ReadTx, stack: string, actor: Actor, backupId = ''): void {
+  checkRestoreTurn(tx, orderOf(stack, backupId, actor), [])
   if (membersOf(tx, stack, 'service').length > 0) return
   const way = findWayBack(tx, stack, isRemoval)
   const remedy = way
@@ -77,7 +76,7 @@ async function plan(deps: RestoreDeps, choice: Choice): Promise<RestorePlan> {
   const moment = await findOnNodes(deps, choice)
   const { description, reason, snapshot } = moment
   const view = deps.store.view()
-  checkMayBegin(view, stack, actor)
+  checkMayBegin(view, stack, actor, choiceIdOf(choice))
   checkMayKeepReplaced(view, stack)
   checkHasAllMembers(description, moment.id)
   const [id, backupId] = [planIdFor(view, choice, moment), snapshot?.id ?? choiceIdOf(choice)]
@@ -90,7 +89,8 @@ async function plan(deps: RestoreDeps, choice: Choice): Promise<RestorePlan> {
   const services = objects.services.map((spec) => ({ id: '' as ServiceId, spec }))
   const notes = [
     ...(description.failures ?? []),
-    ...describeStayingData(view, description),
+    ...(moment.notes ?? []),
+    ...describeStayingData(view, description, parts),
     ...describeOutsideDatabase(description),
     ...describeOtherImages(view, description),
     ...describeStoppedServices(objects.services),
@@ -110,7 +110,7 @@ async function start(deps: RestoreDeps, choice: Choice, agreedId = ''): Promise<
     const [id, planId] = [moment.snapshot?.id ?? choiceIdOf(choice), planIdFor(tx, choice, moment)]
     const order = { ...orderOf(stack, id, actor), planId }
     checkMayRestore(tx, order)
-    checkMayBegin(tx, stack, actor)
+    checkMayBegin(tx, stack, actor, id)
     if (agreedId !== planId) throw outdatedPlan(agreedId, planId)
     checkMayKeepReplaced(tx, stack)
     checkHasAllMembers(moment.description, moment.id)

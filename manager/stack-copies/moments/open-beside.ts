@@ -64,6 +64,7 @@ async function tryCopy(deps: RestoreDeps, choice: Choice) {
   await checkNoLeftovers(deps, planned, limit.signal)
   const { lacks } = compareData(moment.description, [])
   const notes = [
+    ...(moment.notes ?? []),
     ...omissions.map((omission) => `${stack} gets nothing of ${omission}`),
     ...(lacks.length > 0 ? [`${stack} gets nothing of ${listSome(lacks)}, because that moment lacks it`] : []),
     ...describeStoppedServices(planned.objects.services),

@@ -4,7 +4,7 @@ import { conflict, notFound, unavailable } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import { endOfChoiceMs } from '#model/backups/backup-choice.js'
 import { isMomentId, isOfMoment, isWholeMomentId } from '#model/backups/moment-choice.js'
-import { oldCopyIdPrefix, removalMomentId, type ReadableMoment } from '#model/backups/stack-moment.js'
+import { isHeldMomentId, type ReadableMoment } from '#model/backups/stack-moment.js'
 import type { CopiesDeps } from '../../volume-copies/inventory/list-copies.js'
 import { findFinalLayers } from '../rules/left-layers.js'
 import { removalIdOf } from '../rules/removed-stacks.js'
@@ -40,13 +40,12 @@ async function findById(deps: CopiesDeps, stack: string, id: string, actor: Acto
   if (snapshot && snapshot.state !== 'kept') throw conflict(`${describeUnusable(snapshot)}. ${listing}`)
   if (snapshot) return momentOfSnapshot(snapshot)
   if (!isWholeMomentId(id)) return undefined
-  const isHeld = id === removalMomentId || id.startsWith(oldCopyIdPrefix)
-  const held = isHeld ? (await listHeldMoments(deps, stack, actor)).find((one) => one.id === id) : undefined
+  const held = isHeldMomentId(id) ? (await listHeldMoments(deps, stack, actor)).find((one) => one.id === id) : undefined
   if (!held) throw notFound(`stack ${stack} has no moment ${id.slice(0, 100)}. ${listing}`)
   return held
 }
 
-/** As in `chooseMoment`, no time means an old copy or replaced data. */
+/** As in `chooseMoment`, no time means an old copy, a standby copy or replaced data. */
 async function findByTime(
   deps: CopiesDeps,
   stack: string,

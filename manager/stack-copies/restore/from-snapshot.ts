@@ -3,13 +3,13 @@ import { conflict, StatusError, unavailable } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import type { OrderOf, RestoreTarget } from '#model/backups/backup-jobs.js'
 import { partWithin } from '#model/data/directory-move.js'
-import { parseHeld } from '#model/backups/kept-set.js'
+import { parseHeld, parseHeldStandby } from '#model/backups/kept-set.js'
 import { isFromSnapshot, policyOf } from '#model/backups/restore-kind.js'
 import { isUnmounted } from '#model/backups/stack-backup.js'
 import { adviseChoice } from '#model/backups/stack-moment.js'
 import { withFailure, type RestoreOrder, type StackRestore } from '#model/backups/stack-restore.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
-import { Availability, NodeState } from '#model/node.js'
+import { Availability, isDownOrRemoved, NodeState } from '#model/node.js'
 import { keepsItsFiles } from '../../data/rules/directory-homes.js'
 import type { ReadTx } from '../../store/store.js'
 import { findTaskLabels } from '../../volume-copies/restore/task-labels.js'
@@ -70,7 +70,7 @@ export function listKeptOrigins(
   order: RestoreOrder,
   groupId: string,
   targets: readonly RestoreTarget[],
-): Pick<OrderOf<'stageKept'>, 'keptId' | 'targets' | 'held'>[] {
+): Pick<OrderOf<'stageKept'>, 'keptId' | 'targets' | 'held' | 'consumes'>[] {
   const { keptId: momentId, resting, description } = getKeptSnapshot(tx, order)
   const ownId = (order.only && resting?.keptId) || momentId
   const { sources = [], users = [] } = description.data.find(({ snapshotId }) => snapshotId === groupId) ?? {}
@@ -81,8 +81,15 @@ export function listKeptOrigins(
     const { name, path } = source
     const labels = findTaskLabels(tx, name, findHome(tx, order.original, name, users)?.nodeId ?? '')
     const parts = path === undefined ? [] : description.leftOut.flatMap((one) => partWithin(path, one.source) || [])
-    return { keptId, targets: some, held: { labels, optedOut: parts.map((part) => `/${part}`) } }
+    const held = { labels, optedOut: parts.map((part) => `/${part}`) }
+    return { keptId, targets: some, held, ...(takesPlaceOfPrimary(tx, order, keptId) && { consumes: true }) }
   })
+}
+
+/** The copy of a lost node then becomes the volumes, as in a promotion, which needs neither time nor room. */
+function takesPlaceOfPrimary(tx: ReadTx, order: RestoreOrder, heldAs: string): boolean {
+  const standby = tx.get('volumeStandby', parseHeldStandby(heldAs)?.standbyId ?? '')
+  return standby !== undefined && !policyOf(order).isCopy && isDownOrRemoved(tx.get('node', standby.primaryId))
 }
 
 /** Reports the progress of a fork's snapshot as staged bytes, so that clients follow it like any restore. */

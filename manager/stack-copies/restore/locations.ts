@@ -1,20 +1,24 @@
-import type { StackObjects } from '#model/backups/stack-backup.js'
-import type { RestorePart, ServiceSlot } from '#model/backups/stack-restore.js'
+import { groupBy } from '#base/group.js'
+import type { StackDescription, StackObjects } from '#model/backups/stack-backup.js'
+import type { RestoreOrder, RestorePart, ServiceSlot } from '#model/backups/stack-restore.js'
 import { boundPathsOf } from '#model/data/bound-paths.js'
 import { directoryLocationPrefix } from '#model/data/directory-location.js'
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
+import { goodCopyOf } from '#model/data/volume-standby.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
-import { NodeState } from '#model/node.js'
+import { isDownOrRemoved, NodeState } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { FirstTask } from '#model/stacks/change-plan.js'
 import { recordTakeOver } from '../../control/restored-volumes.js'
-import type { MoveDeps } from '../../data/moves/transitions.js'
+import { forgetPromotedCopy, type MoveDeps } from '../../data/moves/transitions.js'
 import { singleWriterDataOf } from '../../data/rules/directory-homes.js'
 import { matchesPlacement } from '../../orchestrator/rules/placement.js'
+import { membersOf } from '../../stacks/rules/members.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import { listStandbyIds } from '../rules/standby-moments.js'
 import { findHome, isPath, overlap } from './homes.js'
 
 /** The tasks that start beside their restored data, and those of jobs that had completed and must not run again. */
@@ -68,23 +72,48 @@ function listPastRuns(tx: ReadTx, stack: string, spec: ServiceSpec, parts: reado
 export function takeOverVolumes(
   tx: WriteTx,
   deps: MoveDeps,
-  stack: string,
+  { stack, kind }: RestoreOrder,
   parts: readonly RestorePart[],
-  momentMs: number,
+  moment: StackDescription,
 ): VolumeMove[] {
+  const { timeMs: momentMs } = moment
+  const hasUndo = (kind === 'rollback' || kind === 'restore') && membersOf(tx, stack, 'service').length > 0
   const moves: VolumeMove[] = []
-  for (const { nodeId, names, users } of parts) {
-    const bySource = new Map<string, string[]>()
-    for (const name of names.filter((one) => !isPath(one))) {
-      const known = users.length > 0 ? users : listFormerUsers(tx.base, stack, name)
-      const sourceId = findHome(tx.base, stack, name, known)?.nodeId
-      if (sourceId !== undefined && !parts.some((part) => part.nodeId === sourceId && part.names.includes(name)))
-        bySource.set(sourceId, [...(bySource.get(sourceId) ?? []), name])
+  for (const part of parts)
+    for (const [sourceId, leaving] of groupBy(listLeavingVolumes(tx.base, stack, part, parts), (one) => one.sourceId)) {
+      const volumes = leaving.map(({ name }) => name)
+      const isUndoable = hasUndo && !isDownOrRemoved(tx.get('node', sourceId))
+      moves.push(recordTakeOver(tx, deps, sourceId, { volumes, nodeId: part.nodeId, momentMs, isUndoable }))
     }
-    for (const [sourceId, volumes] of bySource)
-      moves.push(recordTakeOver(tx, deps, sourceId, { volumes, nodeId, momentMs }))
+  for (const id of listStandbyIds(moment)) {
+    const standby = tx.get('volumeStandby', id)
+    if (standby && !goodCopyOf(standby)) forgetPromotedCopy(tx, id, deps.clock.nowMs())
   }
   return moves
+}
+
+/** The volumes of the part that are on another node now, and that no part replaces there. */
+function listLeavingVolumes(tx: ReadTx, stack: string, { names, users }: RestorePart, parts: readonly RestorePart[]) {
+  return names
+    .filter((name) => !isPath(name))
+    .flatMap((name) => {
+      const sourceId = findHome(tx, stack, name, users.length > 0 ? users : listFormerUsers(tx, stack, name))?.nodeId
+      const stays = parts.some((part) => part.nodeId === sourceId && part.names.includes(name))
+      return sourceId === undefined || stays ? [] : { name, sourceId }
+    })
+}
+
+/** Whether the restore takes the volume away from the node, which then sets its own aside. */
+export function leavesNode(
+  tx: ReadTx,
+  stack: string,
+  parts: readonly RestorePart[],
+  volume: string,
+  nodeId: string,
+): boolean {
+  return parts
+    .flatMap((part) => listLeavingVolumes(tx, stack, part, parts))
+    .some(({ name, sourceId }) => name === volume && sourceId === nodeId)
 }
 
 /** A service that returns to the stack's file has to find its volume on the new node. */

@@ -15,6 +15,7 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 import { runBackupJob } from '../rules/node-jobs.js'
 import { withOutcome } from '../rules/restores.js'
 import { findSnapshotOf } from './from-snapshot.js'
+import { mayLeaveLostNode } from './lost-node.js'
 import { findRestoreWait } from './obstacles.js'
 import { listUnsettledSnapshots, settleSnapshots } from './settle-snapshots.js'
 import { RestoreSteps, type RestoreDeps } from './steps.js'
@@ -40,6 +41,7 @@ const hasLateUsers = ({ parts }: StackRestore): boolean => parts.some(({ lateUse
 class StackRestorer implements LoopHandler {
   readonly name = 'stack restores'
   private readonly work: Jobs<StackRestore>
+  private readonly escapes: Jobs<StackRestore>
   private readonly cleanups: Jobs<Leftover>
   private stacks = new Set<string | undefined>()
   private isDue = false
@@ -56,6 +58,13 @@ class StackRestorer implements LoopHandler {
       },
       onFailure: (restore, thrown) => this.recordFailure(restore, thrown),
       pauseMs: (failures) => Math.min(10_000, 250 * 2 ** failures),
+      onEnd: this.markDue,
+    })
+    this.escapes = loop.jobs<StackRestore>({
+      run: (restore, signal) => new RestoreSteps(deps, restore, signal).leaveLostNode(),
+      onFailure: ({ stack }, err) => deps.log.warn('a restore has to wait for a node', { stack, err }),
+      // Each attempt reads the repository.
+      pauseMs: (failures) => Math.min(300_000, 2_000 * 2 ** failures),
       onEnd: this.markDue,
     })
     this.cleanups = loop.jobs<Leftover>({
@@ -89,6 +98,9 @@ class StackRestorer implements LoopHandler {
     for (const restore of stored) await this.advance(restore)
     const restores = store.view().list('stackRestore')
     this.work.cancelWhere((_, key) => !restores.some((restore) => workKeyOf(restore) === key))
+    const stuck = restores.filter((restore) => restore.error !== '' && mayLeaveLostNode(store.view(), restore))
+    this.escapes.cancelWhere((_, key) => !stuck.some(({ restoreId }) => restoreId === key))
+    for (const restore of stuck) this.escapes.start(restore.restoreId, restore)
     for (const restore of restores) this.startJobs(restore)
   }
 

@@ -24,6 +24,7 @@ import { rightsOf } from '../../users/rules/rights.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { findBackupPlace } from '../rules/place.js'
 import { hasMixedData } from '../rules/restore-gates.js'
+import { findStandbyForSwap } from '../rules/standby-moments.js'
 import { placeNameOf, type DataGroup } from './contents.js'
 import { findHome, listOtherUsers } from './homes.js'
 
@@ -64,20 +65,28 @@ export function checkMayRestore(tx: ReadTx, order: RestoreOrder): void {
 /** A restore that has begun has its id. */
 type Asker = RestoreOrder & { restoreId?: string }
 
-const operationOf = ({ kind }: Asker): Operation => (kind === 'rollback' ? 'data-rollback' : 'restore')
+/** A moment without a snapshot gets a record of this id when its restore begins. */
+export const choiceIdOf = ({ id, stack }: { id: string; stack: string }): string => `${id}.${stack}`
+
+function operationOf(tx: ReadTx, { kind, stack, backupId }: Asker): Operation {
+  const running = tx.get('stackRestore', stack)
+  const standby = running && findStandbyForSwap(tx, running)
+  const endsSwap = standby !== undefined && backupId === choiceIdOf({ id: standby.id, stack })
+  return kind === 'rollback' && !endsSwap ? 'data-rollback' : 'restore'
+}
 
 /** Throws if an activity refuses the restore. Only a plan knows its `data`. Any restore writes to its stack, even that of a copy. */
 export function checkRestoreTurn(tx: ReadTx, order: Asker, data: readonly string[]): void {
   const { kind, stack, original, restoreId } = order
   if (kind === 'copy') checkTurn(tx, 'copy', { stack: original })
-  checkTurn(tx, operationOf(order), { stack, data, restoreId })
+  checkTurn(tx, operationOf(tx, order), { stack, data, restoreId })
 }
 
 /** Says why a restore that has downloaded its data may not replace the services yet. Undefined if it may. */
 export function findRestoreWait(tx: ReadTx, restore: StackRestore): Failure | undefined {
   const { stack, restoreId, phase, parts } = restore
   if (phase !== 'staging' || parts.some(({ state }) => state === 'planned')) return undefined
-  const blocker = findBlocker(tx, operationOf(restore), { stack, data: [], restoreId })
+  const blocker = findBlocker(tx, operationOf(tx, restore), { stack, data: [], restoreId })
   if (blocker?.action !== 'wait') return undefined
   const { activity } = blocker
   return activity.kind === 'migration'

@@ -14,7 +14,7 @@ import type { ChangeDeps } from '../../control/deps.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { hasMixedData } from '../rules/restore-gates.js'
 import { describeForSnapshot, describeWithAllData } from '../rules/snapshot-contents.js'
-import { explainTooLarge, startSnapshot } from '../rules/snapshots.js'
+import { explainTooLarge, listSnapshots, startSnapshot } from '../rules/snapshots.js'
 import { isPath, overlap } from './homes.js'
 import { listReplacedLayers } from './layers.js'
 
@@ -51,19 +51,27 @@ export function startReplacedSnapshot(
   // The swap leaves the parts of directories in place that the restored snapshot lacks.
   const cutOut = restored.leftOut.filter(({ source }) => names.some((name) => partWithin(name, source)))
   const leftOut = [...present.leftOut.filter(({ source }) => !names.some((name) => isWithin(name, source))), ...cutOut]
-  const failures = hasMixedData(tx, stack) && {
-    failures: ['its data may be of different moments, because an earlier restore had broken off'],
-  }
   const description = {
     ...present,
     data,
     layers: listReplacedLayers(tx.base, stack, replacement.parts),
     leftOut,
-    ...failures,
+    ...(hasMixedData(tx, stack) && describeBrokenOff(tx, present)),
   }
   if (kind !== 'rollback' && explainTooLarge(description)) return
   const keptId = kind === 'rollback' ? id : ''
   startSnapshot(tx, { id, keptId, stack, cause: 'rollback', actor, beforeRevision, description }, clock.nowMs())
+}
+
+/** A restore that has broken off before it replaced any data has left that data to the code from before it. */
+function describeBrokenOff(tx: ReadTx, { stack, revision: last }: StackDescription): Partial<StackDescription> {
+  const before = listSnapshots(tx, stack).find(
+    ({ cause, beforeRevision }) => cause === 'rollback' && beforeRevision === last,
+  )
+  if (before?.state !== 'kept' || before.description.data.length > 0 || before.description.failures)
+    return { failures: ['its data may be of different moments, because an earlier restore had broken off'] }
+  const { objects, images, revision } = before.description
+  return { objects, images, revision }
 }
 
 /** A group gets its time once its node has swapped it. No swap happens on a node whose volumes are taken over. */

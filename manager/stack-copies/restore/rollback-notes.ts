@@ -2,6 +2,7 @@
 import { listSome } from '#base/list-some.js'
 import { leftOutReasons } from '#model/backups/left-out.js'
 import type { SavedGroup, StackDescription } from '#model/backups/stack-backup.js'
+import type { RestorePart } from '#model/backups/stack-restore.js'
 import { isWithin } from '#model/data/directory-move.js'
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { writtenDataOf } from '#model/data/task-data.js'
@@ -12,11 +13,16 @@ import { objectsAt } from '../../stacks/rules/stack-entries.js'
 import type { ReadTx } from '../../store/store.js'
 import { listSnapshotData } from '../rules/snapshot-contents.js'
 import { judgeReach, listSavedMountSources, nameSavedData } from '../rules/snapshot-reach.js'
+import { leavesNode } from './locations.js'
 
 const reasons = { ...leftOutReasons, 'opted-out': 'its snapshots are turned off', unused: 'no task had used it' }
 
 /** Names the data that either of the two revisions writes, and that the snapshot lacks. */
-export function describeStayingData(tx: ReadTx, { stack, objects, data, leftOut }: StackDescription): string[] {
+export function describeStayingData(
+  tx: ReadTx,
+  { stack, objects, data, leftOut }: StackDescription,
+  parts: readonly RestorePart[],
+): string[] {
   const present = listSnapshotData(tx, stack)
   const isRestored = (source: string, nodeId?: string): boolean =>
     data
@@ -31,7 +37,7 @@ export function describeStayingData(tx: ReadTx, { stack, objects, data, leftOut 
         : `${source} stays as it is, because ${reasons[reason]}`,
     )
   const ofPresent = present.included.flatMap(({ source: { name, path = name }, nodeId, nodeName }) => {
-    if (isRestored(path, nodeId)) return []
+    if (isRestored(path, nodeId) || leavesNode(tx, stack, parts, path, nodeId)) return []
     return isRestored(path) ? `${path} on ${nodeName}` : path
   })
   const others = [...ofPresent, ...objects.services.flatMap(listWrittenSources).filter((source) => !isRestored(source))]

@@ -15,6 +15,7 @@ import { describeForSnapshot } from '../rules/snapshot-contents.js'
 import { startSnapshot } from '../rules/snapshots.js'
 import { findDelay } from '../rules/snapshot-places.js'
 import { findForSnapshot } from '../rules/snapshot-unmounted.js'
+import { leavesNode } from './locations.js'
 import { listWrittenSources } from './rollback-notes.js'
 
 /** Resolves once that snapshot has ended, however it has: a restore is needed most when something is broken. */
@@ -52,7 +53,8 @@ async function hasStayingData(
   const isWritten = (place: string): boolean =>
     restored.objects.services.flatMap(listWrittenSources).some((source) => isWithin(source, place))
   const stays = (place: string, nodeId: string): boolean =>
-    !parts.some((part) => part.nodeId === nodeId && part.names.some((name) => isWithin(name, place)))
+    !parts.some((part) => part.nodeId === nodeId && part.names.some((name) => isWithin(name, place))) &&
+    !leavesNode(deps.store.view(), stack, parts, place, nodeId)
   const isExposed = present.data.some(({ nodeId, sources }) =>
     sources.some(({ name, path = name }) => isWritten(path) && stays(path, nodeId)),
   )

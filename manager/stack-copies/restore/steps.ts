@@ -28,6 +28,7 @@ import { findFiles } from './find-files.js'
 import { findSnapshotOf, getKeptSnapshot, listKeptOrigins } from './from-snapshot.js'
 import { isPath } from './homes.js'
 import { listLayerTargets } from './layers.js'
+import { leaveLostNode } from './lost-node.js'
 import { checkStandaloneUsers, choosePlace, findRestoreWait } from './obstacles.js'
 import { planRestore } from './plan.js'
 import { findReplacedSnapshot, recordReplaced } from './replaced-data.js'
@@ -82,6 +83,11 @@ export class RestoreSteps {
     await this.stageAll()
     await this.swapStaged()
     await this.update(() => ({ phase: 'starting', isMixed: false }))
+  }
+
+  /** Rejects if the restore has to wait for its lost node. */
+  leaveLostNode(): Promise<void> {
+    return leaveLostNode(this.deps, this.restore, () => this.readDescription(), this.signal)
   }
 
   /** The recovery has looked for files before, but a host may have joined since. */
@@ -152,7 +158,7 @@ export class RestoreSteps {
     } else if (isFromSnapshot(this.restore)) {
       const view = this.deps.store.view()
       for (const origin of listKeptOrigins(view, this.restore, snapshotId, targets))
-        await this.runJob(nodeId, 'stageKept', { ...order, ...origin, consumes: this.restore.consumesSnapshot }, call)
+        await this.runJob(nodeId, 'stageKept', { ...order, consumes: this.restore.consumesSnapshot, ...origin }, call)
     } else await this.runJob(nodeId, 'stage', { ...order, ...this.access, snapshotId }, call)
     await record({ state: 'staged', stagedBytes: bytes })
   }

@@ -17,7 +17,7 @@ import type { ReadTx } from '../../store/store.js'
 import { findReplicaSet, hasPrimary } from '../rules/newest-members.js'
 import { waitForRestore } from '../rules/restore-gates.js'
 import { asDone, withOutcome } from '../rules/restores.js'
-import { adviseRepair } from '../rules/way-back-advice.js'
+import { adviseOtherNodes, findLostPart, mayLeaveLostNode, withAwaitedNode } from './lost-node.js'
 import { findRestoreWait } from './obstacles.js'
 
 /** Some software needs the late members before any member works, so they do not wait for ever. */
@@ -27,7 +27,7 @@ export const headStartMs = 45_000
 export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number): StackRestore {
   const { id: stack, phase, parts, isMixed } = restore
   const fail = (failure: Failure): StackRestore => withOutcome(restore, 'failed', failure, nowMs)
-  const lost = parts.find(({ nodeId, state }) => state !== 'swapped' && isLost(tx, nodeId))
+  const lost = findLostPart(tx, restore)
   if (isPreparing(phase))
     return lost ? fail({ kind: 'node-lost', nodeId: lost.nodeId, nodeName: lost.nodeName }) : showWait(tx, restore)
   // A swap that makes progress ends first, so that a removed stack leaves data of one moment.
@@ -39,9 +39,11 @@ export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number)
   if (phase === 'swapping') {
     if (!lost) return restore
     if (restore.only) return fail({ kind: 'node-lost', nodeId: lost.nodeId, nodeName: lost.nodeName })
-    const remedy = `Bring it back. To use the other nodes instead, ${adviseRepair(tx, restore)}`
-    const next = withFailure(restore, { kind: 'node-awaited', nodeId: lost.nodeId, nodeName: lost.nodeName, remedy })
-    return next.error === restore.error ? restore : next
+    if (!mayLeaveLostNode(tx, restore)) return withAwaitedNode(restore, lost, adviseOtherNodes(tx, restore))
+    const isKnown = hasKind(restore.failure, 'node-awaited')
+    return isKnown
+      ? restore
+      : withAwaitedNode(restore, lost, 'The restore begins again on the other nodes if they can take the data')
   }
   const released = parts.map((part) => releaseLateUsers(tx, stack, part, nowMs))
   if (released.some((part, at) => part !== parts[at])) return { ...restore, parts: released }

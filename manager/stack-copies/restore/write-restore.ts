@@ -74,7 +74,7 @@ export function* writeRestore(
   const { secrets, notes: ofPasswords } = isNewerThanState ? { ...objects, notes: [] } : keepPasswords(tx, objects)
   const request = toChangeRequest(tx, stack, { ...objects, services, secrets, completed }, parts)
   if (order.fork) request.lifetime = order.fork.lifetime
-  const takeovers = order.kind === 'fork' ? [] : takeOverVolumes(tx, deps, stack, parts, description.timeMs)
+  const takeovers = order.kind === 'fork' ? [] : takeOverVolumes(tx, deps, order, parts, description)
   // `checkMayRestore` has decided about both. The deployment would take the replaced services for lost ones.
   const { hold, isProtected } = tx.get('stackGrants', stack) ?? {}
   updateStackRow(tx, stack, { hold: undefined, isProtected: undefined })

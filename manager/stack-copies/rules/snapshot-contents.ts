@@ -123,14 +123,14 @@ export function describeForSnapshot(
 }
 
 /** Where nothing is copied, no mount opts out. A volume that only binds a directory stands for that directory. */
-export function describeWithAllData(tx: ReadTx, stack: string): StackDescription {
+export function describeWithAllData(tx: ReadTx, stack: string, services?: Service[]): StackDescription {
   const choice = { findSchedule: () => '', listOptedOutParts: () => [] }
-  const data = listChosenData(tx, stack, listSavedServices(tx, stack), choice)
+  const data = listChosenData(tx, stack, services ?? listSavedServices(tx, stack), choice)
   const included = data.included.map((one) => {
     const path = one.source.path ?? boundPathOfMount(one.mount)
     return path === undefined ? one : { ...one, source: { ...one.source, path } }
   })
-  return describeForSnapshot(tx, stack, { ...data, included }).description
+  return describeForSnapshot(tx, stack, { ...data, included }, services).description
 }
 
 /** The layers of a stack whose containers are about to end. Each then stays on its node, and needs no copy. */

@@ -7,6 +7,7 @@ import { sealOf } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 import { listSavedServices } from './policy.js'
 import { findDeployedSinceMs } from './removed-stacks.js'
+import { listLostHosts } from './snapshot-hosts.js'
 import { isRegular, listSnapshots } from './snapshots.js'
 
 export const hourMs = 3_600_000
@@ -30,5 +31,7 @@ export function findHourlyDueMs(tx: ReadTx, stack: string, nowMs: number): numbe
   const last = findLastAttempt(tx, stack, nowMs)
   const deployedMs = findDeployedSinceMs(tx, stack)
   const sinceMs = last?.description.timeMs ?? (deployedMs <= nowMs ? deployedMs : -Infinity)
-  return sinceMs + hourMs
+  // After a failover, the stack has no undo until then.
+  const isOutOfReach = last?.state === 'kept' && listLostHosts(tx, last).length > 0
+  return Math.min(sinceMs + hourMs, isOutOfReach ? nowMs : Infinity)
 }

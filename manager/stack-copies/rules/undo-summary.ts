@@ -1,25 +1,14 @@
-import { isUnmounted } from '#model/backups/stack-backup.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import type { UndoSummary } from '#model/backups/undo-summary.js'
-import { keepsItsFiles } from '../../data/rules/directory-homes.js'
 import { sealOf } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 import { listLastingObstacles } from './snapshot-check.js'
 import { describeForSnapshot, listGaps, listSnapshotData, mayHaveData } from './snapshot-contents.js'
+import { listLostHosts } from './snapshot-hosts.js'
 import { wantsHourlySnapshots } from './snapshot-schedule.js'
 import { isRegular, listSnapshots } from './snapshots.js'
 
 const timeOf = ({ description }: StackSnapshot): string => new Date(description.timeMs).toISOString()
-
-/** The hosts for whose sake a restore of the snapshot is refused. */
-function listLostHosts(tx: ReadTx, { description }: StackSnapshot): string[] {
-  return description.data
-    .filter((group) => !isUnmounted(group))
-    .flatMap(({ nodeId, nodeName }) => {
-      const node = tx.get('node', nodeId)
-      return node && keepsItsFiles(node) ? [] : nodeName
-    })
-}
 
 /** Undefined for a stack that neither has snapshots, nor gets them by itself. */
 export function summarizeUndo(tx: ReadTx, stack: string): UndoSummary | undefined {

@@ -1,7 +1,7 @@
 /* Every message of the managers that advises a way back for a stack gets it here, so that it names a moment which exists. */
 import { shortId } from '#base/short-id.js'
 import { policyOf } from '#model/backups/restore-kind.js'
-import type { SavedGroup } from '#model/backups/stack-backup.js'
+import type { DataSource, SavedGroup } from '#model/backups/stack-backup.js'
 import {
   adviseChoice,
   momentIdBefore,
@@ -10,12 +10,14 @@ import {
   type StackMoment,
 } from '#model/backups/stack-moment.js'
 import { hasRestoreEnded, type StackRestore } from '#model/backups/stack-restore.js'
+import { nodeName as nameOfNode } from '#model/node.js'
 import type { ReadTx } from '../../store/store.js'
 import { removalIdOf } from './removed-stacks.js'
 import { kindOfSnapshot, listMomentRows, momentIdOf } from './snapshots.js'
+import { findStandbyForSwap, listStandbyMoments } from './standby-moments.js'
 
 export interface KnownMoment extends Pick<StackMoment, 'id' | 'kind' | 'timeMs'> {
-  data: readonly SavedGroup[]
+  data: readonly (Pick<SavedGroup, 'nodeId' | 'nodeName'> & { sources: readonly DataSource[] })[]
 }
 
 type Wish = (moment: KnownMoment) => boolean
@@ -34,7 +36,24 @@ function listKnownMoments(tx: ReadTx, stack: string): KnownMoment[] {
   }))
   if (removal?.state === 'kept') moments.push({ ...removal.description, id: removalMomentId, kind: 'removal' })
   if (backup) moments.push({ ...backup, id: shortId(backup.id), kind: 'backup' })
-  return moments.sort((a, b) => b.timeMs - a.timeMs)
+  return [...moments, ...listCopies(tx, stack)].sort((a, b) => b.timeMs - a.timeMs)
+}
+
+/** The standby copies, and the old copies that nodes have reported. */
+function listCopies(tx: ReadTx, stack: string): KnownMoment[] {
+  const standbys = listStandbyMoments(tx, stack).map(({ id, timeMs, volumes }): KnownMoment => {
+    const data = volumes.map(({ name, copy: { nodeId, nodeName } }) => ({ nodeId, nodeName, sources: [{ name }] }))
+    return { id, kind: 'standby', timeMs, data }
+  })
+  const old = tx.list('node').flatMap((node) =>
+    (node.description?.dropped?.moments ?? [])
+      .filter((one) => one.stack === stack)
+      .map(({ id, timeMs, volumes }): KnownMoment => {
+        const sources = volumes.map((name) => ({ name }))
+        return { id, kind: 'old-copy', timeMs, data: [{ nodeId: node.id, nodeName: nameOfNode(node), sources }] }
+      }),
+  )
+  return [...standbys, ...old]
 }
 
 /** The newest moment that fits the wish, with the command that returns to it, in quotes. */
@@ -57,7 +76,11 @@ export function adviseRepair(tx: ReadTx, restore: StackRestore): string {
   if (isCopy) return `remove ${stack}, and ${name === 'fork' ? 'fork' : 'restore it'} again`
   // A later backup may have the damage that the user wanted to undo.
   if (source === 'backup') return adviseBackup(tx, stack, ({ id }) => id === shortId(backupId))
-  // Only a backup can supersede a swap that is stuck.
+  // Only a backup or a standby copy can supersede a swap that is stuck.
   const undo = hasRestoreEnded(phase) && findWayBack(tx, stack, ({ id }) => id === momentIdBefore(revision))
-  return undo ? `undo it with ${undo.command}` : adviseBackup(tx, stack)
+  if (undo) return `undo it with ${undo.command}`
+  const standbyId = findStandbyForSwap(tx, restore)?.id
+  const way = findWayBack(tx, stack, (one) => isBackup(one) || one.id === standbyId)
+  if (way?.kind !== 'standby') return adviseBackup(tx, stack)
+  return `go on with the standby copy of ${new Date(way.timeMs).toISOString()} with ${way.command}`
 }

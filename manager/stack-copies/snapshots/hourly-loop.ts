@@ -17,6 +17,8 @@ import { findDelay } from '../rules/snapshot-places.js'
 
 /** The pace at which the leader looks for stacks that are due, and for snapshots that their nodes have deleted. */
 const periodMs = 5 * 60_000
+/** The tasks start first, because a first snapshot on their new node reads all their data. */
+const afterFailoverMs = 30_000
 /** Data that never changes gets a new snapshot this long before its last one expires. */
 const renewBeforeMs = 24 * hourMs
 
@@ -28,6 +30,7 @@ class HourlySnapshots implements LoopHandler {
   /** When each stack's data was last found unchanged, or a snapshot was begun. It is by the monotonic clock. */
   private readonly lookedAtMs = new Map<string, number>()
   private isDue = false
+  private hasFailedOver = false
 
   constructor(
     private readonly deps: SnapshotDeps,
@@ -42,12 +45,13 @@ class HourlySnapshots implements LoopHandler {
   reset(): void {}
 
   clockWasSet(): void {
-    this.lookedAtMs.clear()
-    this.isDue = true
+    this.lookAgain()
   }
 
   /** The stacks take turns, so the end of one snapshot lets the next begin. */
   observe(change: StoreChange): void {
+    if (change.table === 'volumeMove' && change.action !== 'remove' && change.object.takeover)
+      this.hasFailedOver ||= change.object.phase === 'done' && change.old?.phase !== 'done'
     if (change.table !== 'stackSnapshot' || change.action !== 'update' || !change.old) return
     this.isDue ||= isTakingHourly(change.old) && !isTakingHourly(change.object)
   }
@@ -55,8 +59,15 @@ class HourlySnapshots implements LoopHandler {
   async run(): Promise<void> {
     if (this.isDue) this.rounds.start('round', undefined)
     this.isDue = false
+    if (this.hasFailedOver) this.loop.wakeAfter('failover', afterFailoverMs, () => this.lookAgain())
+    this.hasFailedOver = false
     if (this.deps.store.view().list('stack').length > 0)
       this.loop.wakeWithin('round', periodMs, () => void (this.isDue = true))
+  }
+
+  private lookAgain(): void {
+    this.lookedAtMs.clear()
+    this.isDue = true
   }
 
   private async runRound(signal: AbortSignal): Promise<void> {

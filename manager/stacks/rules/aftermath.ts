@@ -9,6 +9,7 @@ import type { Recheck } from '#model/stacks/recheck.js'
 import { hasCompleted, type StackEntry, type StoredRevision } from '#model/stacks/stack-record.js'
 import { hasStarted } from '#model/task.js'
 import { findDefaultSnapshot, revisionOfSnapshot } from '../../stack-copies/rules/snapshot-choice.js'
+import { listLostHosts } from '../../stack-copies/rules/snapshot-hosts.js'
 import {
   judgeReach,
   listSavedMountSources,
@@ -136,7 +137,7 @@ function findCommandMoment(
   later: StackSnapshot,
 ): { moment: string; timeMs: number } | undefined {
   const [first] = listSnapshots(tx, stack)
-    .filter((one) => isOfCommand(one) && (one.state === 'kept' || one.backup?.id))
+    .filter((one) => isOfCommand(one) && isInReach(tx, one))
     .filter(({ meta }) => meta.createdAtMs >= sinceMs && meta.createdAtMs <= later.meta.createdAtMs)
     .toSorted((a, b) => a.meta.createdAtMs - b.meta.createdAtMs)
   return first && { moment: first.backup?.id || momentIdOf(first), timeMs: first.description.timeMs }
@@ -164,8 +165,12 @@ function findSnapshot(tx: ReadTx, stack: string, { target, last }: WayBack): Sta
     ({ state, beforeRevision }) => state !== 'failed' && beforeRevision > target && beforeRevision <= last.number,
   )
   const snapshot = later.length > 0 ? (findDefaultSnapshot(tx, stack) ?? later[0]) : undefined
-  return snapshot?.state === 'kept' || snapshot?.backup?.id ? snapshot : undefined
+  return snapshot && isInReach(tx, snapshot) ? snapshot : undefined
 }
+
+/** A deployment may have failed because the host of its snapshot has died. */
+const isInReach = (tx: ReadTx, snapshot: StackSnapshot): boolean =>
+  Boolean(snapshot.backup?.id) || (snapshot.state === 'kept' && listLostHosts(tx, snapshot).length === 0)
 
 function listMigrations(
   tx: ReadTx,

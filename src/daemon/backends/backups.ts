@@ -2,6 +2,7 @@ import { hostname } from 'node:os'
 import { HostBackups } from '#agent/data/backups/host-backups.js'
 import type { CatalogDeps } from '#agent/data/backups/catalog/restic-catalog.js'
 import type { Layers } from '#agent/data/backups/layers.js'
+import { findStandbyVolume } from '#agent/data/copies/standby-volumes.js'
 import type { BackupsBackend, VolumeNode } from '#api/volumes/backups-backend.js'
 import type { Clock } from '#base/clock.js'
 import { invalid, kindOf, notFound, unavailable } from '#base/errors.js'
@@ -65,6 +66,7 @@ export async function openBackups({
     files: parts.engine.context.files,
     listBinds: () => listBinds(parts),
     layers,
+    findStandbyVolume: (copy, name) => findStandbyVolume(db.bucket('volume-standbys'), volumes.root, copy, name),
     ownFolders: [config['data-root'], config['exec-root']],
     log,
     usedRepositories: db.bucket('backup-repositories'),

@@ -294,7 +294,7 @@ export class Doctor {
       ...(await this.deps.writerGuard.listFindings()),
       // A host without volumes or without btrfs-progs has nothing to report.
       ...(await snapshotFindings(parts.volumes).catch(() => [])),
-      ...supersededFindings(parts.volumes.listLabels(), this.findOwnName()),
+      ...supersededFindings(parts.volumes, this.findOwnName()),
       ...longPauseFindings(this.deps.backups.listLongPauses(), this.findOwnName()),
       ...failedSaveFindings(this.deps.saves.listFailures()),
       ...differenceFindings(this.deps.watches, this.deps.moments.mismatch.text),

@@ -29,11 +29,24 @@ export interface KeepAs {
 export const heldInVolume = (name: string): string => `volume:${name}`
 export const heldAtPath = (path: string): string => `path:${path}`
 export const heldInLayer = (containerId: string): string => `layer:${containerId}`
+export const heldInStandby = (standbyId: string, roundId: string): string => `standby:${standbyId}/${roundId}`
 
-/** Data that is no set is held in a volume, such as an old copy, at a path of the node, or in the layer of an ended container. Anything else is a set's id. */
-export function parseHeld(heldAs: string): { kind: 'set' | 'volume' | 'path' | 'layer'; name: string } {
-  const kind = (['volume', 'path', 'layer'] as const).find((one) => heldAs.startsWith(`${one}:`))
+const holderKinds = ['volume', 'path', 'layer', 'standby'] as const
+
+/**
+ * Data that is no set is held in a volume, such as an old copy, at a path of the node, in the layer of an ended container, or
+ * in one round of a standby copy. Anything else is a set's id.
+ */
+export function parseHeld(heldAs: string): { kind: 'set' | (typeof holderKinds)[number]; name: string } {
+  const kind = holderKinds.find((one) => heldAs.startsWith(`${one}:`))
   return kind ? { kind, name: heldAs.slice(kind.length + 1) } : { kind: 'set', name: heldAs }
+}
+
+/** Undefined unless `heldInStandby` has made the text. */
+export function parseHeldStandby(heldAs = ''): { standbyId: string; roundId: string } | undefined {
+  const { kind, name } = parseHeld(heldAs)
+  const [standbyId = '', roundId = ''] = name.split('/')
+  return kind === 'standby' ? { standbyId, roundId } : undefined
 }
 
 /** A set as `GET /system/df` lists it. */

@@ -1,13 +1,13 @@
 import { conflict, invalid, notFound } from '#base/errors.js'
 import { formatZonedTime } from '#base/local-time.js'
 import { endOfChoiceMs, isBackupId, malformedChoice, normalizeBackupChoice } from './backup-choice.js'
-import { parseRevisionAfter, removalMomentId, type StackMomentJson } from './stack-moment.js'
+import { isHeldMomentId, parseRevisionAfter, type StackMomentJson } from './stack-moment.js'
 
 /** The user's clock may be behind by this much. A wrong time zone is off by more. */
 const clockSkewMaxMs = 60_000
 
 export const isMomentId = (at: string): boolean =>
-  isBackupId(at) || at === removalMomentId || at.startsWith('old-') || parseRevisionAfter(at) !== undefined
+  isBackupId(at) || isHeldMomentId(at) || parseRevisionAfter(at) !== undefined
 
 /** Whether the choice can mean only one moment, so that no list is needed. Any other id may be the start of several. */
 export const isWholeMomentId = (choice: string): boolean => isMomentId(choice) && !isBackupId(choice)
@@ -32,7 +32,8 @@ export function normalizeMomentChoice(at: string, nowMs: number): string {
 
 /**
  * The moment with that id, or the last one up to that time. `moments` has the newest first. No time chooses an old copy,
- * which has only some volumes, nor what a restore has replaced, which somebody did not want.
+ * which has only some volumes, nor what a restore has replaced, which somebody did not want. Nor does it choose a standby
+ * copy, which may be of a later time when the restore begins.
  */
 export function chooseMoment(
   moments: readonly StackMomentJson[],
@@ -53,7 +54,7 @@ export function chooseMoment(
     throw invalid(
       `${formatZonedTime(timeMs)} is in the future: it is now ${formatZonedTime(nowMs)}. Check the time zone, or give an age such as 2h`,
     )
-  const whole = moments.filter(({ Kind }) => Kind !== 'old-copy' && Kind !== 'replaced')
+  const whole = moments.filter(({ Kind }) => !['old-copy', 'replaced', 'standby'].includes(Kind))
   const found = whole.find(({ Time }) => Date.parse(Time) <= endOfChoiceMs(choice))
   if (found) return found
   const first = whole.at(-1)

@@ -146,7 +146,7 @@ export function encodeRestorePlan(plan: RestorePlan): RestorePlanJson {
 
 export function encodeRestore(restore: StackRestore): StackRestoreJson {
   return {
-    ID: restore.restoreId,
+    ID: restore.firstId ?? restore.restoreId,
     BackupID: restore.backupId,
     ...(isFromSnapshot(restore) && { FromSnapshot: true, ConsumesSnapshot: restore.consumesSnapshot === true }),
     ...(restore.backupTimeMs > 0 && { Time: new Date(restore.backupTimeMs).toISOString() }),

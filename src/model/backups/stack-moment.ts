@@ -4,11 +4,14 @@ import type { UnaskedPlace } from '../data/volume-copy.js'
 import type { StackDescription } from './stack-backup.js'
 import type { SnapshotState } from './stack-snapshot.js'
 
-/** A `replaced` moment is what a restore has taken out of use. An `old-copy` has only the volumes that were set aside or removed. */
-export type MomentKind = 'snapshot' | 'replaced' | 'backup' | 'removal' | 'old-copy'
+/**
+ * A `replaced` moment is what a restore has taken out of use. An `old-copy` has only the volumes that were set aside or removed.
+ * A `standby` moment has the volumes of one node, and moves on with each copy.
+ */
+export type MomentKind = 'snapshot' | 'replaced' | 'backup' | 'removal' | 'old-copy' | 'standby'
 
 export interface StackMoment {
-  /** `before-12`, `removal`, or 12 hexadecimal digits. */
+  /** `before-12`, `removal`, `old-…`, `standby-…`, or 12 hexadecimal digits. */
   id: string
   kind: MomentKind
   /** A list has only moments that are `kept`. */
@@ -92,6 +95,12 @@ export function parseRevisionAfter(id: string): number | undefined {
 
 /** The ids of the moments of kind `old-copy` begin with it. */
 export const oldCopyIdPrefix = 'old-'
+
+export const standbyIdPrefix = 'standby-'
+
+/** Whether only the nodes know the moment, because no snapshot records it. */
+export const isHeldMomentId = (id: string): boolean =>
+  id === removalMomentId || id.startsWith(oldCopyIdPrefix) || id.startsWith(standbyIdPrefix)
 
 export const isOldCopyId = (id: string): boolean => /^old-[0-9a-f]{8}$/.test(id)
 

@@ -27,6 +27,8 @@ export interface RestoreOrder {
   actor: Actor
   /** The plan that a user has started. The restores of forks, tests and recoveries have none. */
   planId?: string
+  /** Set if it has begun again without a lost node: the id by which clients follow it. */
+  firstId?: string
   /**
    * Set if the leader takes back only the volumes of these services, after their new version never became ready. The others
    * run on. No data depends on data that stays, so this restore may end at any point.

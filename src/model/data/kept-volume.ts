@@ -1,3 +1,5 @@
+import { groupBy } from '#base/group.js'
+
 /** On a volume that was set aside: the name that it had. `volume prune` leaves such a volume alone. */
 export const keptAsideLabel = 'skep.kept-aside'
 
@@ -19,6 +21,32 @@ export interface DroppedMoment {
   id: string
   /** Empty for services outside stacks. */
   stack: string
+}
+
+/** A dropped moment as its node reports it, so that the managers can advise it without a question. */
+export interface ReportedMoment extends DroppedMoment {
+  /** It has at least the writes from before this time. */
+  timeMs: number
+  /** The names that its volumes had. */
+  volumes: string[]
+}
+
+/** A node reports only the newest moments, and only those with so few volumes. */
+export const reportedMomentsMax = 100
+export const reportedVolumesMax = 100
+
+/** The dropped moments of stacks among volumes with these labels, the newest first. */
+export function listReportedMoments(volumes: ReadonlyMap<string, Record<string, string>>): ReportedMoment[] {
+  const marked = [...volumes].filter(([, labels]) => labels[momentStackLabel] && labels[supersededLabel])
+  return [...groupBy(marked, ([, labels]) => labels[momentLabel] ?? '')]
+    .map(([id, copies]) => ({
+      id,
+      stack: copies[0]?.[1][momentStackLabel] ?? '',
+      timeMs: Math.max(...copies.map(([, labels]) => Date.parse(labels[supersededLabel] ?? '') || 0)),
+      volumes: copies.map(([name]) => originalNameOf(name)).sort(),
+    }))
+    .sort((a, b) => b.timeMs - a.timeMs)
+    .slice(0, reportedMomentsMax)
 }
 
 /** A volume that was set aside after a takeover. */

@@ -55,6 +55,10 @@ export interface HeldCopy {
   momentId?: string
   hasDroppedWrites?: boolean
   untilMs?: number
+  /** Of a kept copy after a takeover: it has at least the writes from before this time. */
+  supersededMs?: number
+  /** Of a standby copy: the round that has made it. */
+  roundId?: string
 }
 
 /** What a node has of a volume. */

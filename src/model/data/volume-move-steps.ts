@@ -64,6 +64,7 @@ export type MoveStep = { moveId: string; volumes: string[] } & (
       departure?: Departure
       isLossless?: boolean
       startsEmpty?: boolean
+      isUndoable?: boolean
       digests?: Record<string, string>
       moment?: DroppedMoment
     }

@@ -71,6 +71,8 @@ export interface Takeover {
   digests?: { byVolume: Record<string, string> }
   /** Set if there is no copy: a replica has left its default volumes, and starts with new ones. */
   startsEmpty?: boolean
+  /** Set if the restore of a stack has taken the volumes from a source that worked. They are its undo, and no dropped writes. */
+  isUndoable?: boolean
   /** Set once the source is back. */
   moment?: DroppedMoment
   isSetAside: boolean

@@ -40,6 +40,8 @@ export const heldCopies = complete<HeldCopies>({
       momentId: maybe(text),
       hasDroppedWrites: maybe(flag),
       untilMs: maybe(fraction),
+      supersededMs: maybe(fraction),
+      roundId: maybe(text),
     }),
   ),
   removed: maybe(listOf(removedVolume)),

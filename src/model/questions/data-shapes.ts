@@ -92,6 +92,7 @@ export const moveStep = variants<MoveStep, 'step'>('step', {
     departure,
     isLossless: maybe(flag),
     startsEmpty: maybe(flag),
+    isUndoable: maybe(flag),
     digests: maybe(options),
     moment: maybe(complete<DroppedMoment>({ id: text, stack: text })),
   },

@@ -12410,6 +12410,9 @@ export namespace skep {
             /** Takeover startsEmpty. */
             startsEmpty?: (boolean|null);
 
+            /** Takeover isUndoable. */
+            isUndoable?: (boolean|null);
+
             /**
              * Creates a new Takeover instance using the specified properties.
              * @param [properties] Properties to set
@@ -12465,6 +12468,9 @@ export namespace skep {
 
                 /** Takeover startsEmpty */
                 startsEmpty?: (boolean|null);
+
+                /** Takeover isUndoable */
+                isUndoable?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -16337,6 +16343,9 @@ export namespace skep {
             /** StackRestore neighbourIds. */
             neighbourIds: string[];
 
+            /** StackRestore firstId. */
+            firstId?: (string|null);
+
             /**
              * Creates a new StackRestore instance using the specified properties.
              * @param [properties] Properties to set
@@ -16461,6 +16470,9 @@ export namespace skep {
 
                 /** StackRestore neighbourIds */
                 neighbourIds?: (string[]|null);
+
+                /** StackRestore firstId */
+                firstId?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -20619,6 +20631,9 @@ export namespace skep {
             /** NodeDescription copySettings. */
             copySettings?: (skep.v1.CopySettingsList.$Properties|null);
 
+            /** NodeDescription dropped. */
+            dropped?: (skep.v1.ReportedMoments.$Properties|null);
+
             /**
              * Creates a new NodeDescription instance using the specified properties.
              * @param [properties] Properties to set
@@ -20743,6 +20758,9 @@ export namespace skep {
 
                 /** NodeDescription copySettings */
                 copySettings?: (skep.v1.CopySettingsList.$Properties|null);
+
+                /** NodeDescription dropped */
+                dropped?: (skep.v1.ReportedMoments.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -21312,6 +21330,154 @@ export namespace skep {
 
             /** Shape of a RestoredVolume. */
             type $Shape = skep.v1.RestoredVolume.$Properties;
+        }
+
+        /**
+         * Properties of a ReportedMoments.
+         * @deprecated Use skep.v1.ReportedMoments.$Properties instead.
+         */
+        interface IReportedMoments extends skep.v1.ReportedMoments.$Properties {
+        }
+
+        /** Represents a ReportedMoments. */
+        class ReportedMoments {
+
+            /**
+             * Constructs a new ReportedMoments.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ReportedMoments.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReportedMoments moments. */
+            moments: skep.v1.ReportedMoment.$Properties[];
+
+            /**
+             * Creates a new ReportedMoments instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReportedMoments instance
+             */
+            static create(properties: skep.v1.ReportedMoments.$Shape): skep.v1.ReportedMoments & skep.v1.ReportedMoments.$Shape;
+            static create(properties?: skep.v1.ReportedMoments.$Properties): skep.v1.ReportedMoments;
+
+            /**
+             * Encodes the specified ReportedMoments message. Does not implicitly {@link skep.v1.ReportedMoments.verify|verify} messages.
+             * @param message ReportedMoments message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ReportedMoments.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReportedMoments message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ReportedMoments & skep.v1.ReportedMoments.$Shape} ReportedMoments
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReportedMoments & skep.v1.ReportedMoments.$Shape;
+        }
+
+        namespace ReportedMoments {
+
+            /** Properties of a ReportedMoments. */
+            interface $Properties {
+
+                /** ReportedMoments moments */
+                moments?: (skep.v1.ReportedMoment.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReportedMoments. */
+            type $Shape = skep.v1.ReportedMoments.$Properties;
+        }
+
+        /**
+         * Properties of a ReportedMoment.
+         * @deprecated Use skep.v1.ReportedMoment.$Properties instead.
+         */
+        interface IReportedMoment extends skep.v1.ReportedMoment.$Properties {
+        }
+
+        /** Represents a ReportedMoment. */
+        class ReportedMoment {
+
+            /**
+             * Constructs a new ReportedMoment.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ReportedMoment.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReportedMoment id. */
+            id: string;
+
+            /** ReportedMoment stack. */
+            stack: string;
+
+            /** ReportedMoment timeMs. */
+            timeMs: number;
+
+            /** ReportedMoment volumes. */
+            volumes: string[];
+
+            /**
+             * Creates a new ReportedMoment instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReportedMoment instance
+             */
+            static create(properties: skep.v1.ReportedMoment.$Shape): skep.v1.ReportedMoment & skep.v1.ReportedMoment.$Shape;
+            static create(properties?: skep.v1.ReportedMoment.$Properties): skep.v1.ReportedMoment;
+
+            /**
+             * Encodes the specified ReportedMoment message. Does not implicitly {@link skep.v1.ReportedMoment.verify|verify} messages.
+             * @param message ReportedMoment message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ReportedMoment.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReportedMoment message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ReportedMoment & skep.v1.ReportedMoment.$Shape} ReportedMoment
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReportedMoment & skep.v1.ReportedMoment.$Shape;
+        }
+
+        namespace ReportedMoment {
+
+            /** Properties of a ReportedMoment. */
+            interface $Properties {
+
+                /** ReportedMoment id */
+                id?: (string|null);
+
+                /** ReportedMoment stack */
+                stack?: (string|null);
+
+                /** ReportedMoment timeMs */
+                timeMs?: (number|null);
+
+                /** ReportedMoment volumes */
+                volumes?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReportedMoment. */
+            type $Shape = skep.v1.ReportedMoment.$Properties;
         }
 
         /**

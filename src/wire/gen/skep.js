@@ -19046,6 +19046,7 @@ export const skep = $root.skep = (() => {
             Takeover.prototype.digests = null;
             Takeover.prototype.moment = null;
             Takeover.prototype.startsEmpty = null;
+            Takeover.prototype.isUndoable = null;
 
             let $oneOfFields;
 
@@ -19058,6 +19059,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Takeover.prototype, "_startsEmpty", {
                 get: $util.oneOfGetter($oneOfFields = ["startsEmpty"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Takeover.prototype, "_isUndoable", {
+                get: $util.oneOfGetter($oneOfFields = ["isUndoable"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -19089,6 +19096,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.DroppedMoment.encode(message.moment, writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.startsEmpty != null)
                     writer.uint32(64).bool(message.startsEmpty);
+                if (message.isUndoable != null)
+                    writer.uint32(72).bool(message.isUndoable);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -19181,6 +19190,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.startsEmpty = reader.bool();
                             message._startsEmpty = "startsEmpty";
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            message.isUndoable = reader.bool();
+                            message._isUndoable = "isUndoable";
                             continue;
                         }
                     }
@@ -25169,6 +25185,7 @@ export const skep = $root.skep = (() => {
             StackRestore.prototype.planId = null;
             StackRestore.prototype.only = null;
             StackRestore.prototype.neighbourIds = $util.emptyArray;
+            StackRestore.prototype.firstId = null;
 
             let $oneOfFields;
 
@@ -25193,6 +25210,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(StackRestore.prototype, "_planId", {
                 get: $util.oneOfGetter($oneOfFields = ["planId"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StackRestore.prototype, "_firstId", {
+                get: $util.oneOfGetter($oneOfFields = ["firstId"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -25274,6 +25297,8 @@ export const skep = $root.skep = (() => {
                 if (message.neighbourIds != null && message.neighbourIds.length)
                     for (let i = 0; i < message.neighbourIds.length; ++i)
                         writer.uint32(322).string(message.neighbourIds[i]);
+                if (message.firstId != null)
+                    writer.uint32(330).string(message.firstId);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -25547,6 +25572,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.neighbourIds && message.neighbourIds.length))
                                 message.neighbourIds = [];
                             message.neighbourIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 41: {
+                            if (wireType !== 2)
+                                break;
+                            message.firstId = reader.stringVerify();
+                            message._firstId = "firstId";
                             continue;
                         }
                     }
@@ -31803,6 +31835,7 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.diskFault = null;
             NodeDescription.prototype.keyDigest = null;
             NodeDescription.prototype.copySettings = null;
+            NodeDescription.prototype.dropped = null;
 
             let $oneOfFields;
 
@@ -31953,6 +31986,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.HostStop.encode(message.hostStop, writer.uint32(1138).fork(), _depth + 1).ldelim();
                 if (message.changeovers != null)
                     $root.skep.v1.Changeovers.encode(message.changeovers, writer.uint32(1202).fork(), _depth + 1).ldelim();
+                if (message.dropped != null)
+                    $root.skep.v1.ReportedMoments.encode(message.dropped, writer.uint32(1282).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -32220,6 +32255,12 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.copySettings = $root.skep.v1.CopySettingsList.decode(reader, reader.size(), $undefined, _depth + 1, message.copySettings);
+                            continue;
+                        }
+                    case 160: {
+                            if (wireType !== 2)
+                                break;
+                            message.dropped = $root.skep.v1.ReportedMoments.decode(reader, reader.size(), $undefined, _depth + 1, message.dropped);
                             continue;
                         }
                     }
@@ -33050,6 +33091,216 @@ export const skep = $root.skep = (() => {
             };
 
             return RestoredVolume;
+        })();
+
+        v1.ReportedMoments = (function() {
+
+            const ReportedMoments = function (properties) {
+                this.moments = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ReportedMoments.prototype.moments = $util.emptyArray;
+
+            ReportedMoments.create = function(properties) {
+                return new ReportedMoments(properties);
+            };
+
+            ReportedMoments.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.moments != null && message.moments.length)
+                    for (let i = 0; i < message.moments.length; ++i)
+                        $root.skep.v1.ReportedMoment.encode(message.moments[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ReportedMoments.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ReportedMoments();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.moments && message.moments.length))
+                                message.moments = [];
+                            message.moments.push($root.skep.v1.ReportedMoment.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ReportedMoments;
+        })();
+
+        v1.ReportedMoment = (function() {
+
+            const ReportedMoment = function (properties) {
+                this.volumes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ReportedMoment.prototype.id = "";
+            ReportedMoment.prototype.stack = "";
+            ReportedMoment.prototype.timeMs = 0;
+            ReportedMoment.prototype.volumes = $util.emptyArray;
+
+            ReportedMoment.create = function(properties) {
+                return new ReportedMoment(properties);
+            };
+
+            ReportedMoment.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.stack != null && message.stack !== "")
+                    writer.uint32(18).string(message.stack);
+                if (message.timeMs != null && !$Object.is(message.timeMs, 0))
+                    writer.uint32(25).double(message.timeMs);
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        writer.uint32(34).string(message.volumes[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ReportedMoment.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ReportedMoment();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.timeMs = value;
+                            else
+                                delete message.timeMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ReportedMoment;
         })();
 
         v1.CopiedVolume = (function() {

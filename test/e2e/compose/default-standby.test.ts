@@ -1,11 +1,12 @@
 import { strict as assert } from 'node:assert'
-import { mkdirSync, readdirSync, statfsSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, statfsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { VolumeStatusJson } from '#model/data/volume-status.js'
 import { powerCut } from '../../lab/faults.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
 import { converged, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
+import { followAdvice } from '../../support/advice.js'
 import { eventually } from '../../support/eventually.js'
 import { quickService } from '../../support/sources/lab-forge.js'
 
@@ -74,15 +75,48 @@ describe('the standby copy of stacks that set nothing, on two hosts', function (
     await waitForCopies('shop')
   })
 
+  const readDoctor = async (): Promise<string> => (await manager.trySkep('doctor')).stdout.replace(/\s+/g, ' ')
+  const polling = { timeoutMs: 90_000, everyMs: 1_000 }
+  const findMoment = async (): Promise<string> =>
+    /^standby-\w+/m.exec(await manager.skep('restore', 'shop'))?.[0] ?? assert.fail('no standby copy is listed')
+
+  it('is a moment that opens beside the stack', async () => {
+    const id = await findMoment()
+    await manager.skep('backup', 'cp', '--at', id, 'shop', 'db:/data/row', folder)
+    assert.equal(readFileSync(join(folder, 'row'), 'utf8'), 'shop_db\n')
+    await manager.skep('restore', 'shop', '--at', id, '--as', 'old')
+    assert.equal(await inService('old_db', 'cat /data/row'), 'shop_db')
+    await manager.skep('stack', 'rm', '--volumes', '--purge', 'old')
+  })
+
   it('brings the stack back after the loss of its host, by one command', async () => {
     await powerCut(lab, lab.host(2))
-    const advises = async (): Promise<boolean> =>
-      /"skep volume promote shop"/.test((await manager.trySkep('doctor')).stdout.replace(/\s+/g, ' '))
-    await eventually('the doctor names the command', advises, { timeoutMs: 90_000, everyMs: 1_000 })
-    await manager.skep('volume', 'promote', '--force', 'shop')
+    const findAdvice = async () => /"skep restore shop --at standby-\w+"/.exec(await readDoctor())?.[0]
+    const advice = await eventually('the doctor names the command', findAdvice, polling)
+    await followAdvice(manager, advice, 'stack-moment.ts: restore --at', { add: ['--yes'] })
     for (const name of ['shop_db', 'shop_web']) {
       await converged(manager, name, 1, 90_000)
       assert.equal(await inService(name, 'cat /data/row'), name)
     }
+  })
+
+  it('goes to that host when it returns, which keeps the dropped writes under an id that works', async () => {
+    await lab.host(2).restart()
+    const findWarning = async () => /A failover of shop.*?ends this warning/.exec(await readDoctor())?.[0]
+    const warning = await eventually('the dropped writes are named', findWarning, polling)
+    await followAdvice(manager, warning, 'move-findings.ts: restore --at --as')
+    await manager.skep('stack', 'rm', '--volumes', '--purge', 'shop-dropped')
+    await followAdvice(manager, warning, 'move-findings.ts: volume rm')
+    await waitForCopies('shop')
+  })
+
+  it('takes back a mistake while its host works, which is no failover', async () => {
+    await inService('shop_db', 'echo mistake >/data/row')
+    const output = await manager.skep('restore', 'shop', '--at', await findMoment(), '--yes')
+    assert.equal(await inService('shop_db', 'cat /data/row'), 'shop_db')
+    await waitForCopies('shop')
+    assert.doesNotMatch(await readDoctor(), /A failover of shop|former standby copy/)
+    await followAdvice(manager, output, 'stack-moment.ts: restore --at', { add: ['--yes'] })
+    assert.equal(await inService('shop_db', 'cat /data/row'), 'mistake')
   })
 })

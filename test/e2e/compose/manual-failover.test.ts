@@ -144,10 +144,13 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
     await eventually('its data is kept aside', async () => /A failover of shop/.test(await readDoctor()), polling)
     await powerCut(lab, lab.host(3))
     const findAdvice = async () =>
-      /"skep restore shop --at old-\w+" to use the data that h2/.exec(await readDoctor())?.[0]
+      /"skep node update [^"]+" and then "skep restore shop --at old-\w+" to use the data that h2/.exec(
+        await readDoctor(),
+      )?.[0]
     const advice = await eventually('the old copy is advised', findAdvice, polling)
-    await manager.skep('node', 'update', '--availability', 'active', 'h2')
+    await followAdvice(manager, advice, 'promotion-hint.ts: node update --availability')
     await followAdvice(manager, advice, 'stack-moment.ts: restore --at', { add: ['--yes'] })
     assert.equal(await inService('db', 'cat /data/late'), 'late')
+    await eventually('no writes count as dropped', async () => !/A failover of shop/.test(await readDoctor()), polling)
   })
 })

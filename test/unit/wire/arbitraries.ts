@@ -41,6 +41,7 @@ import { failureKinds, type Failure } from '#model/monitoring/failure.js'
 import type { PathFinding, PathGap } from '#model/data/path-gap.js'
 import type { HostStop } from '#model/hosts/orderly-stop.js'
 import type { CopySettings } from '#model/data/copy-settings.js'
+import type { ReportedMoment } from '#model/data/kept-volume.js'
 
 // Any objects of the model, typed by the model itself, so that a field which is missing in proto/ fails the round trip.
 
@@ -532,6 +533,9 @@ export const anyNode = record<Node>(
         restored: record<NonNullable<NonNullable<Node['description']>['restored']>>({
           volumes: list(record<{ name: string; atMs: number }>({ name: text, atMs: small })),
         }),
+        dropped: record<{ moments: ReportedMoment[] }>({
+          moments: list(record<ReportedMoment>({ id: text, stack: text, timeMs: small, volumes: list(text) })),
+        }),
         copySettings: record<{ volumes: CopySettings[] }>({
           volumes: list(record<CopySettings>({ name: text, labels, changedMs: small })),
         }),
@@ -553,6 +557,7 @@ export const anyNode = record<Node>(
       'copiesLayers',
       'copied',
       'copySettings',
+      'dropped',
       'restored',
       'csi',
       'tls',

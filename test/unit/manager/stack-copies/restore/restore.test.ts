@@ -9,6 +9,7 @@ import { maintenanceRowOf } from '#manager/stacks/rules/maintenance.js'
 import { sealOf } from '#manager/stacks/rules/seal.js'
 import { updateStackRow } from '#manager/stacks/rules/stack-row.js'
 import type { BackupJobKind } from '#model/backups/backup-jobs.js'
+import { encodeRestore } from '#model/backups/restore-requests.js'
 import type { SavedGroup } from '#model/backups/stack-backup.js'
 import type { ServiceSpec, StartCondition } from '#model/service.js'
 import { emptyChangeRequest } from '#model/stacks/change-plan.js'
@@ -166,17 +167,66 @@ describe('the restore of a stack', () => {
   })
 
   describe('whose node dies during the swap', () => {
-    async function breakOff(): Promise<[World, string]> {
-      const world = await changedShop()
+    async function loseHome(world: World): Promise<string> {
       const home = world.nodeOf('shop_db')
       const release = await startUpTo(world, 'swap', home)
       await world.setDown(home)
       release()
+      return home
+    }
+
+    /** Only a user may take the database away from the node that its constraint names. */
+    async function breakOff(): Promise<[World, string]> {
+      const world = await backedUp([
+        specOf('shop_db', 'db:1', ['shop_data'], constrained('node.id==n1')),
+        ...shopOf(1).slice(1),
+      ])
+      await world.deploy([...shopOf(2), specOf('shop_new', 'new:1')])
+      world.write('tuesday')
+      const home = await loseHome(world)
       assert.match(await world.finish(), /^swapping: n\d is down. Bring it back. To use the other nodes instead, /)
       assert.equal(world.starts.size, 0)
       assert.match(maintenanceRowOf(world.view, 'shop') ?? '', /rules/)
       return [world, home]
     }
+
+    it('begins again on the other nodes, under the id that its client follows', async () => {
+      await using world = await changedShop()
+      const home = world.nodeOf('shop_db')
+      await startUpTo(world, 'swap', home)
+      const { restoreId } = world.record()
+      await world.setDown(home)
+      assert.deepEqual([await world.finish(), world.listStarts()], ['done', restored])
+      assert.equal(encodeRestore(world.record()).ID, restoreId)
+    })
+
+    it('advises no other restore while no node can take the data, and goes on when one can', async () => {
+      await using world = await backedUp(shopOf(1).slice(0, 1), 2)
+      const other = world.nodeOf('shop_db') === 'n1' ? 'n2' : 'n1'
+      await world.setDown(other)
+      await loseHome(world)
+      await world.manager.pass(5_000, 2_500)
+      assert.match(world.record().error, /Bring it back. The other nodes cannot take its place: no node can take/)
+      await world.setDown(other, false)
+      assert.equal(await world.finish(), 'done')
+    })
+
+    it('is still undone with the code that belongs to the replaced data', async () => {
+      await using world = await backedUp(shopOf(1).slice(0, 1))
+      await world.deploy(shopOf(2).slice(0, 1))
+      await loseHome(world)
+      assert.equal(await world.finish(), 'done')
+      const { objects, data } = world.view.get('stackSnapshot', world.record().restoreId)?.description ?? assert.fail()
+      assert.deepEqual([objects.services[0]?.task.container?.image, data.length], ['db:2', 1])
+    })
+
+    it('waits for a command if the backup lacks data of that node', async () => {
+      await using world = await World.create(2)
+      await world.deploy([specOf('shop_db', 'db:1', ['shop_data', 'shop_logs'])])
+      await world.backUp(() => ({ sources: [{ name: 'shop_data', series: '', bytes: 1 }] }))
+      await loseHome(world)
+      assert.match(await world.finish(), /^swapping: n\d is down. Bring it back. To use the other nodes instead, /)
+    })
 
     it('goes on when the node is back, also without its staged data', async () => {
       const [broken, home] = await breakOff()
@@ -189,9 +239,13 @@ describe('the restore of a stack', () => {
     })
 
     it('starts nothing until another restore has succeeded on the other nodes', async () => {
-      await using world = (await breakOff())[0]
+      await using world = await changedShop()
+      const home = world.nodeOf('shop_db')
+      await startUpTo(world, 'swap', home)
       world.beforeJob = (kind) => (kind === 'stage' ? Promise.reject(conflict('it is damaged')) : undefined)
-      assert.match(await world.restore(), /^failed/)
+      await world.setDown(home)
+      assert.match(await world.finish(), /^failed: .*it is damaged/)
+      assert.equal(world.starts.size, 0)
       await assert.rejects(world.deploy(shopOf(3)), /has broken off/)
       world.beforeJob = () => undefined
       assert.deepEqual([await world.restore(), world.listStarts()], ['done', restored])

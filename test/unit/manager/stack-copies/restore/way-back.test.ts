@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { messageOf } from '#base/errors.js'
+import { conflict, messageOf } from '#base/errors.js'
 import { shortId } from '#base/short-id.js'
 import { suggestCopies } from '#manager/data/rules/promotion-hint.js'
 import { stuckRestoreFaults } from '#manager/monitoring/problems/restore-faults.js'
@@ -198,7 +198,7 @@ describe('the advice of a way back', () => {
   })
 
   for (const isLast of [true, false])
-    it(`names ${isLast ? 'the same' : 'no later'} backup if a node dies during its swap`, async () => {
+    it(`names ${isLast ? 'the same' : 'no later'} backup if a node dies during its swap, and the others fail`, async () => {
       const [backedUp, id] = await deployBackedUp()
       await using world = backedUp
       await world.manager.pass(5_000, 5_000)
@@ -207,12 +207,13 @@ describe('the advice of a way back', () => {
       const home = world.nodeOf('shop_db')
       await world.start({ at: id })
       await world.manager.pass(20_000, 2_500)
+      world.beforeJob = (kind) => (kind === 'stage' ? Promise.reject(conflict('it is damaged')) : undefined)
       await world.setDown(home)
-      await world.manager.pass(5_000, 2_500)
+      await world.finish()
       world.beforeJob = () => undefined
-      const { error } = world.record()
-      if (!isLast) return assert.match(error, /instead, choose a backup from "skep restore shop"$/)
-      await followAdvice(terminalOf(world), error, 'stack-moment.ts: restore --at', yes)
+      const [{ remedy = '' } = {}] = stuckRestoreFaults(world.view, world.manager.clock.nowMs())
+      if (!isLast) return assert.match(remedy, /then choose a backup from "skep restore shop"\.$/)
+      await followAdvice(terminalOf(world), remedy, 'stack-moment.ts: restore --at', yes)
       assert.equal(readDatabase(world), 'monday')
     })
 
@@ -226,6 +227,18 @@ describe('the advice of a way back', () => {
     await world.manager.store.update((tx) => updateStackRow(tx, 'shop', { isProtected: undefined }))
     await followAdvice(terminalOf(world), advice, 'stack-moment.ts: restore --at', yes)
     assert.equal(readDatabase(world), 'monday')
+  })
+
+  it("names the stack's backup although its data has changed hosts since", async () => {
+    const [backedUp, id] = await deployBackedUp()
+    await using world = backedUp
+    const first = world.nodeOf('shop_db')
+    await world.setDown(first)
+    await world.restore()
+    const second = world.nodeOf('shop_db')
+    await world.setDown(first, false)
+    await world.setDown(second)
+    assert.match(suggestCopies(world.view, second, 'shop_data'), new RegExp(`^. Or run "skep restore shop --at ${id}"`))
   })
 
   it('names only the lost volume if the stack has healthy data elsewhere', async () => {

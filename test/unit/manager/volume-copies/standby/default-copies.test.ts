@@ -40,7 +40,7 @@ describe('the standby copy of a stack that says nothing', function () {
     assert.ok(!standby.asked.some((one) => one.endsWith('image')))
     await standby.setState('n1', 'down')
     await standby.pass(120_000)
-    assert.match(standby.swarm.waitOf('db'), /"skep volume promote shop"/)
+    assert.match(standby.swarm.waitOf('db'), /"skep restore shop --at standby-\w{8}"/)
     await standby.swarm.control.promoteVolume({ volume: 'data' })
     await standby.pass(10_000)
     for (const name of ['db', 'web']) assert.ok(standby.swarm.nodesOf(name).includes('n2'))

@@ -1,0 +1,155 @@
+import { strict as assert } from 'node:assert'
+import { planPromotion } from '#manager/data/moves/promotions.js'
+import { suggestCopies } from '#manager/data/rules/promotion-hint.js'
+import { summarizeUndo } from '#manager/stack-copies/rules/undo-summary.js'
+import { findAftermath } from '#manager/stacks/rules/aftermath.js'
+import { heldInStandby, heldInVolume } from '#model/backups/kept-set.js'
+import type { HeldCopy } from '#model/data/volume-copy.js'
+import type { NodeId } from '#model/ids.js'
+import { questions } from '#model/questions/questions.js'
+import { followAdvice } from '#test/support/advice.js'
+import { inJson } from '#test/support/cluster/asked-nodes.js'
+import { deployAndWrite, rollBackUpTo } from './rollback-steps.js'
+import { runCommand } from './run-command.js'
+import { admin, specOf, World } from './world.js'
+
+const volumes = ['shop_data', 'shop_files']
+const oldId = 'old-0a1b2c3d'
+
+describe('the moments of a stack whose host is lost', () => {
+  let world: World
+  let home: string
+  let other: string
+  /** What the other node has, by volume. */
+  let held: Map<string, HeldCopy[]>
+
+  const deploy = (version: number, word: string) =>
+    deployAndWrite(world, [specOf('shop_db', `db:${version}`, volumes)], word)
+  const follow = (advice: string): Promise<string> =>
+    followAdvice((words) => runCommand(world, words.join(' ')), advice, 'stack-moment.ts: restore --at', {
+      add: ['--yes'],
+    })
+  const advise = (): string => suggestCopies(world.view, home, 'shop_data')
+  const findStandby = async () =>
+    (await world.control.listMoments('shop', admin)).moments.find(({ kind }) => kind === 'standby') ?? assert.fail()
+
+  beforeEach(async () => {
+    world = await World.create(2)
+    held = new Map()
+    const { askNode } = world.deps
+    const list = inJson(async (nodeId, _kind, volume) => ({
+      copies: (nodeId === other && held.get(String(volume))) || [],
+    }))
+    world.deps.askNode = (nodeId, kind, ...rest) =>
+      (kind === questions.volumeCopies.kind ? list : askNode)(nodeId, kind, ...rest)
+    await deploy(1, 'monday')
+    home = world.nodeOf('shop_db')
+    other = home === 'n1' ? 'n2' : 'n1'
+  })
+  afterEach(() => world[Symbol.asyncDispose]())
+
+  function keepOnOther(heldAs: string, names: readonly string[]): void {
+    const data = new Map(names.map((name) => [name, world.disks.get(`${home} ${name}`)]))
+    const set = { id: heldAs, stack: 'shop', kind: 'snapshot' as const, timeMs: 0, expiresAtMs: 0, sources: [] }
+    world.keptOn(other).sets.set(heldAs, { set, data })
+  }
+
+  /** A round of the default standby copy. */
+  async function copy(roundId = 'round1'): Promise<void> {
+    const momentMs = world.manager.clock.nowMs()
+    for (const name of volumes) held.set(name, [{ kind: 'standby', id: 'standby', roundId, timeMs: momentMs }])
+    keepOnOther(heldInStandby('standby', roundId), volumes)
+    const [primaryId, nodeId] = [home as NodeId, other as NodeId]
+    const pace = { roundMs: 0, lagMs: 0, costsMs: [] }
+    const last = { nodeId, nodeName: other, volumes, momentMs, freezes: { recent: [] }, pace }
+    const nodes = { primaryId, primaryName: home, targetId: nodeId, targetName: other, holderIds: [nodeId] }
+    const state = { everyMs: 50_000, isDefault: true, error: '', notice: '', isOverdue: false }
+    await world.manager.store.update((tx) => {
+      if (tx.get('volumeStandby', 'standby')) tx.remove('volumeStandby', 'standby')
+      tx.create('volumeStandby', { id: 'standby', volumes, last, ...nodes, ...state })
+    })
+    await world.manager.pass(2_500, 2_500)
+  }
+
+  /** As if the stack had failed over from the other node, which has returned. */
+  async function keepOldCopies(names: string[]): Promise<void> {
+    const timeMs = world.manager.clock.nowMs()
+    for (const name of names) {
+      held.set(name, [{ kind: 'kept', id: `${name}.old-1`, momentId: oldId, timeMs, supersededMs: timeMs }])
+      keepOnOther(heldInVolume(`${name}.old-1`), [name])
+    }
+    const dropped = { moments: [{ id: oldId, stack: 'shop', timeMs, volumes: names }] }
+    await world.manager.setNode(other, (node) => ({
+      ...node,
+      description: { ...(node.description ?? assert.fail()), dropped },
+    }))
+    await world.manager.pass(2_500, 2_500)
+  }
+
+  it('have its standby copy, with the code from before a deployment that the copy lacks', async () => {
+    await copy()
+    await deploy(2, 'tuesday')
+    await world.setDown(home)
+    const { revision, data, places } = await findStandby()
+    assert.deepEqual([revision, data, places], [1, volumes, [other]])
+    const output = await follow(advise())
+    assert.match(output, /standby copy of \S+\), with the code of revision 1/)
+    assert.doesNotMatch(output, /stays as it is/)
+    assert.deepEqual(world.listStarts(), ['shop_db db:1 monday monday'])
+  })
+
+  it('get a snapshot on the new host at once', async () => {
+    await deploy(2, 'tuesday')
+    await copy()
+    await world.setDown(home)
+    await follow(advise())
+    assert.deepEqual(world.listStarts(), ['shop_db db:2 tuesday tuesday'])
+    await world.manager.pass(60_000, 5_000)
+    assert.equal(summarizeUndo(world.view, 'shop')?.Snapshots, 1)
+  })
+
+  it('do not pass a newer standby copy off as the planned one, which no promotion takes away', async () => {
+    await copy()
+    const { id } = await findStandby()
+    const plan = async () => (await world.plan({ moment: { id, planId: '' } })).id
+    const start = (planId: string) =>
+      world.control.restoreStack({ stack: 'shop', original: 'shop', at: '', moment: { id, planId } }, admin)
+    const outdated = await plan()
+    await copy('round2')
+    await assert.rejects(start(outdated), /no longer plan/)
+    world.beforeJob = (kind) => (kind === 'stageKept' ? new Promise(() => undefined) : undefined)
+    await start(await plan())
+    await world.setDown(home)
+    assert.throws(() => planPromotion(world.view, 'standby', 0), /the restore of stack shop uses its standby copy/)
+  })
+
+  it('have the old copies of an earlier host with their code, which are advised only if they are whole', async () => {
+    await keepOldCopies(['shop_data'])
+    await world.setDown(home)
+    assert.equal(advise(), '')
+    await world.setDown(home, false)
+    await keepOldCopies(volumes)
+    await deploy(2, 'tuesday')
+    await world.setDown(home)
+    await follow(advise())
+    assert.deepEqual(world.listStarts(), ['shop_db db:1 monday monday'])
+  })
+
+  it('end a rollback that waits for the host, and no refused command is advised', async () => {
+    await deploy(2, 'tuesday')
+    await copy()
+    await rollBackUpTo(world, 'swap', home)
+    await world.setDown(home)
+    await world.manager.pass(5_000, 2_500)
+    assert.equal(advise(), '')
+    await follow(world.record().error)
+    assert.deepEqual(world.listStarts(), ['shop_db db:2 tuesday tuesday'])
+  })
+
+  it('are not advised after a failed deployment if that host has them', async () => {
+    await deployAndWrite(world, [specOf('shop_db', 'broken', volumes)], 'tuesday')
+    assert.equal(findAftermath(world.view, 'shop')?.snapshot?.moment, 'before-2')
+    await world.setDown(home)
+    assert.equal(findAftermath(world.view, 'shop')?.snapshot, undefined)
+  })
+})
