@@ -27,6 +27,7 @@ import { listLeavingSlots } from '../../data/moves/stack-standbys.js'
 import { fallsBehindAtMs, hasFallenBehind } from '../../data/rules/failover-policy.js'
 import { isPausing } from '../../data/rules/moving-volumes.js'
 import { isLastCopyDue } from '../../data/rules/orderly-stops.js'
+import { listStandbyReaders } from '../../stack-copies/rules/standby-moments.js'
 
 export interface StandbyLoopDeps extends LoopDeps, RoundDeps {}
 
@@ -139,6 +140,8 @@ class StandbyLoop implements LoopHandler {
       this.copySoon(change.object.id)
     } else if (change.table === 'volumeStandby') {
       if (change.action === 'update') return this.checkSoon()
+    } else if (change.table === 'stackRestore') {
+      return change.object.phase === change.old?.phase ? undefined : this.checkSoon()
     } else if (change.table !== 'directoryLocation') return
     this.planAtMs = -Infinity
     this.checkSoon()
@@ -359,9 +362,10 @@ function becomesOverdueAtMs(record: VolumeStandby): number {
   return record.isOverdue || record.everyMs === 0 ? Infinity : copyOverdueAtMs(record)
 }
 
-/** A move has the volumes to itself from its pause on, and a promotion needs the copy until it has ended. */
-function mayWork(tx: ReadTx, { volumes, primaryId, targetId, everyMs }: VolumeStandby): boolean {
-  const isReady = (id: string): boolean => tx.get('node', id)?.status.state === NodeState.ready
+/** A move has the volumes to itself from its pause on, and a promotion or restore needs the copy until it has ended. */
+function mayWork(tx: ReadTx, { id, volumes, primaryId, targetId, everyMs }: VolumeStandby): boolean {
+  if (listStandbyReaders(tx, id).length > 0) return false
+  const isReady = (nodeId: string): boolean => tx.get('node', nodeId)?.status.state === NodeState.ready
   if (volumes.some((name) => tx.movesOfVolume(name).some(isPausing))) return false
   // A restored swarm may yet choose the standby copy.
   const locations = volumes.flatMap((name) => tx.byIdPrefix('volumeLocation', volumeLocationId(name), Infinity))
