@@ -4,7 +4,7 @@ import { Availability, diskFaultOf, hasFailedDisk, nodeName, NodeState, type Nod
 import { isOpenProblem, problemId } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { isSingleOfProject, mayJoinGroup } from '#model/stacks/task-groups.js'
+import { isSingleOfProject, isSingleWithFailover, mayJoinGroup } from '#model/stacks/task-groups.js'
 import type { Task } from '#model/task.js'
 import type { Activity } from '../../stacks/rules/operations/activities.js'
 import { explainActivity } from '../../stacks/rules/operations/activity-text.js'
@@ -99,7 +99,8 @@ export class MovePlanner {
   chooseDrainTarget(group: VolumeGroup, excludedIds: readonly string[] = []): PlannedMove {
     const exclude = this.excluding(excludedIds, notActive)
     const spec = group.slots.find(({ service }) => mayJoinGroup(service.spec))?.service.spec
-    const stack = spec && (isSingleOfProject(spec) || group.slots.length > 1) ? spec.labels[stackLabel] : undefined
+    const isKept = spec && (isSingleOfProject(spec) || isSingleWithFailover(spec) || group.slots.length > 1)
+    const stack = isKept ? spec.labels[stackLabel] : undefined
     const chosenId = stack === undefined ? undefined : this.projectTargets.get(stack)
     const onlyChosen: Exclusion = (node) => exclude(node) ?? (node.id === chosenId ? undefined : tried)
     const beside = chosenId === undefined ? undefined : this.chooseTargetAmong(group, onlyChosen, 'drain')

@@ -1,4 +1,5 @@
 import { getOrCreate } from '#base/get-or-create.js'
+import { listFailoverMounts } from '#model/data/failover.js'
 import type { VolumeUser } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
@@ -7,7 +8,13 @@ import { oneOffServiceId } from '#model/jobs/one-off.js'
 import type { Service } from '#model/service.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { findGroups, isSingleOfProject, type Storage, type TaskGroup } from '#model/stacks/task-groups.js'
+import {
+  findGroups,
+  isSingleOfProject,
+  isSingleWithFailover,
+  type Storage,
+  type TaskGroup,
+} from '#model/stacks/task-groups.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** So many records of a volume say whether it is a share. */
@@ -33,10 +40,17 @@ export class StackGroups {
     return getOrCreate(this.groups, service.spec.labels[stackLabel] ?? `service ${service.id}`, find).get(service.id)
   }
 
-  /** The services of the stack that belong on one node: its single replicas and its groups. Without the defaults, only this one's group. */
+  /**
+   * The services of the stack that belong on one node: its single replicas and its groups. Without the defaults, those are only
+   * this one's group, or all that `x-failover` copies, because a copy is of one moment only on one node.
+   */
   listKeptTogether(service: Service): Service[] {
-    if (!service.spec.defaults) return this.of({ serviceId: service.id })?.services ?? []
-    return this.servicesBeside(service).filter(({ id, spec }) => isSingleOfProject(spec) || this.of({ serviceId: id }))
+    const groupOf = ({ id }: Service): Service[] => this.of({ serviceId: id })?.services ?? []
+    const all = this.servicesBeside(service)
+    if (service.spec.defaults) return all.filter((one) => isSingleOfProject(one.spec) || groupOf(one).length > 0)
+    const isCopied = (one: Service): boolean =>
+      isSingleWithFailover(one.spec) || groupOf(one).some(({ spec }) => listFailoverMounts(spec).length > 0)
+    return isCopied(service) ? all.filter(isCopied) : groupOf(service)
   }
 
   /** All services in the stack of this one. One outside a stack is alone. */

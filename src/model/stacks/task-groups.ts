@@ -6,6 +6,7 @@
 import { looksLikeEngineSocket } from '../hosts/engine-socket.js'
 import { sharedNamespacesOf } from '../containers/shared-namespaces.js'
 import { boundPathsOf } from '../data/bound-paths.js'
+import { listFailoverMounts } from '../data/failover.js'
 import { localVolumesOf, slotCountOf, volumeUserOf } from '../data/local-volumes.js'
 import { isSystemPath } from '../data/task-data.js'
 import { volumePolicyOf } from '../data/volume-policy.js'
@@ -52,6 +53,11 @@ export function replicasShareData(spec: ServiceSpec): boolean {
 /** Whether the service has at most one task, which belongs on the node of its stack. */
 export function isSingleOfProject(spec: ServiceSpec): boolean {
   return spec.defaults !== undefined && mayJoinGroup(spec) && (slotCountOf(spec) ?? 0) <= 1
+}
+
+/** Whether the service has at most one task, whose volumes belong into one standby copy with the others of its stack. */
+export function isSingleWithFailover(spec: ServiceSpec): boolean {
+  return mayJoinGroup(spec) && (slotCountOf(spec) ?? 0) <= 1 && listFailoverMounts(spec).length > 0
 }
 
 /**

@@ -15,7 +15,7 @@ import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
 import { serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
-import type { MoveFixture, Settings } from './fixture.js'
+import { specOf, type MoveFixture, type Settings } from './fixture.js'
 import { StandbyFixture, twoCopies, withLabels } from '../../volume-copies/standby/fixture.js'
 
 describe('x-failover', () => {
@@ -71,6 +71,18 @@ describe('x-failover', () => {
   const fenced = (): string[] => placed().flatMap((task) => (isFenced(task) ? task.serviceAnnotations.name : []))
   const copied = (): string[] => standby.records.map(({ volumes }) => volumes.join()).sort()
   const moved = (): string[] => swarm.moves.map(({ cause, volumes }) => `${cause} ${volumes.join()}`)
+
+  it('keeps the volumes of a stack without the defaults on one node, also in a drain', async () => {
+    for (const name of ['db', 'web'])
+      await swarm.control.createService(specOf(name, inShop('manual', { volumes: [name] })))
+    await standby.pass(5_000)
+    const [first = ''] = swarm.nodesOf('db')
+    assert.deepEqual(swarm.nodesOf('web'), [first])
+    await swarm.setAvailability(first, 'drain')
+    await standby.pass(20_000)
+    assert.notDeepEqual(swarm.nodesOf('db'), [first])
+    assert.deepEqual(swarm.nodesOf('web'), swarm.nodesOf('db'))
+  })
 
   it('copies the volumes of a node as of one moment, and promotes them together, twice', async () => {
     await deploy('auto')
