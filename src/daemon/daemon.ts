@@ -333,6 +333,7 @@ export async function startDaemon(
       .set('probe', (order, call) => backups.probe(order, call))
       .set('save', (order, call) => backups.save(order, call))
       .set('saveTogether', (order, call) => backups.saver.saveTogether(order, call))
+      .set('compareSaved', (order, call) => backups.saver.compare(order, call))
       .set('freezeSave', (order) => backups.saver.shared.freeze(order))
       .set('thawSave', (order) => backups.saver.shared.thaw(order))
       .set('stage', (order, call) => backups.staged.stage(order, call))

@@ -98,6 +98,8 @@ export interface NodeDescription {
   containerFieldMax?: number
   /** Whether its snapshots and backups can have the writable layers of containers. */
   copiesLayers?: boolean
+  /** Whether it can make and restore incremental backups. */
+  savesIncrements?: boolean
   /** Its storage drivers for cluster volumes. */
   csi?: { drivers: CsiDriver[] }
   /** Set while it has too little disk space for new tasks. */

@@ -447,6 +447,7 @@ export class LocalAgent implements AgentSide, Disposable {
       ...(this.handover.hostStop && { hostStop: this.handover.hostStop }),
       containerFieldMax: newestContainerField,
       copiesLayers: true,
+      savesIncrements: true,
       csi: { drivers: storage },
       ...this.copiedVolumes.describe(),
       ...(this.space.problem !== undefined && { spaceProblem: this.space.problem }),

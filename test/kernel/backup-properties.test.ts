@@ -3,6 +3,8 @@ import { randomBytes } from 'node:crypto'
 import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
+import type { OrderOf } from '#model/backups/backup-jobs.js'
+import { isIncrementId } from '#model/backups/increment-id.js'
 import { backupToolOrSkip } from '../support/data/backup-tools.js'
 import { HostileWriter } from '../support/data/hostile-writer.js'
 import { call, KeepingHost } from '../support/data/keeping-host.js'
@@ -36,7 +38,12 @@ for (const version of ["the machine's", 'a current'])
     })
 
     /** Leaves a plain copy of the frozen source in `expected`. */
-    async function saveUnder(writer: HostileWriter, own: KeepingHost, editCount: number): Promise<string> {
+    async function saveUnder(
+      writer: HostileWriter,
+      own: KeepingHost,
+      editCount: number,
+      more: Partial<OrderOf<'save'>> = {},
+    ): Promise<string> {
       let editing: Promise<unknown> = Promise.resolve()
       let stop = (): void => undefined
       const startEditing = (): void => {
@@ -58,7 +65,7 @@ for (const version of ["the machine's", 'a current'])
       }
       startEditing()
       const order = { ...saved.access, stack: 'shop', sources: [{ name: 'data' }], isScheduled: true, mayPatch: true }
-      const { backup } = await own.backups.save(order, call).finally(stopEditing)
+      const { backup } = await own.backups.save({ ...order, ...more }, call).finally(stopEditing)
       return backup?.ID ?? ''
     }
 
@@ -93,5 +100,25 @@ for (const version of ["the machine's", 'a current'])
           await assertSingleFiles(id, expected)
         }
         assert.match(saved.run('restic snapshots --json'), /\.skep-patch/)
+      })
+
+    // Half of the seeds go to each version.
+    for (let seed = firstSeed + Number(version === 'a current'); seed < firstSeed + seedCount; seed += 2)
+      it(`equal such a copy after each increment, with seed ${seed}`, async () => {
+        const own = host ?? assert.fail()
+        await own.volumes.ensure({ name: 'data' })
+        await using writer = new HostileWriter()
+        await writer.begin(own.volumes.folder('data'), seed)
+        const expected = join(folder, 'expected')
+        let id = ''
+        for (const editCount of [12, 100_000, 12, 30]) {
+          await writer.edit(editCount === 30 ? 30 : 8)
+          id = await saveUnder(writer, own, editCount, { isFollowed: true, isIncremental: true })
+          if (!isIncrementId(id)) continue
+          assert.equal(describeRestorable(join(await saved.restore(id), 'data')), describeRestorable(expected))
+          assert.equal(describeArchivable(await saved.unpack(id, '/data')), describeArchivable(expected))
+        }
+        assert.ok(isIncrementId(id))
+        await assertSingleFiles(id, expected)
       })
   })

@@ -5,9 +5,18 @@ import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { backupSeriesLabel, type BackupRequest, type VolumeBackup } from '#model/data/volume-backup.js'
+import type { BackupChain } from './backup-chains.js'
 import type { ResticRepository } from './repository.js'
 import type { ResticDeps, ResticEnd, ResticOptions } from './restic.js'
-import { dataTagOf, manifestTag, originOf, tagFlags, type BackupIdentity, type ManifestVolume } from './snapshots.js'
+import {
+  dataTagOf,
+  incrementTag,
+  manifestTag,
+  originOf,
+  tagFlags,
+  type BackupIdentity,
+  type ManifestVolume,
+} from './snapshots.js'
 
 export interface SaveDeps extends Pick<ResticDeps, 'workFolder' | 'cacheFolder'> {
   volumes: VolumeStore
@@ -32,13 +41,17 @@ export interface SaveRequest extends Pick<BackupRequest, 'onProgress'> {
   paths?: ReadonlyMap<string, Pick<ManifestVolume, 'path' | 'isFile' | 'optedOut'>>
   /** False while a program that knows no patches may come to read the backup without its manifest. */
   mayPatch: boolean
+  /** Hands over the chain that this part continues. Without one, the part gets a new base. */
+  takeChain?(names: readonly string[]): BackupChain | undefined
+  /** Set for a backup that is not worth the deletion of a snapshot. */
+  sparesKept?: boolean
   /** Throws if these sources must not be saved. */
   checkSources?(names: readonly string[]): void
 }
 
 type Sources = NonNullable<ResticOptions['sources']>
 
-/** Writes the two restic snapshots of one attempt at a backup. */
+/** Writes the two restic snapshots of one attempt at a backup, or the one of an increment. */
 export class BackupRun {
   /** The id of the snapshot with the data. restic 0.14 prints only its start. */
   snapshotId = ''
@@ -116,18 +129,32 @@ export class BackupRun {
     if (end.code !== 0 || this.snapshotId === '') throw this.repository.explain(`back up ${this.request.subject}`, end)
   }
 
-  /** Completes the backup. `paths` are the manifest and what lies beside it, each within one of the `sources`. */
-  async saveManifest(sources: Sources, paths: string[], signal: AbortSignal): Promise<void> {
-    const { repository } = this
+  /**
+   * Completes the backup, and returns the id of that snapshot. `paths` are the manifest and what lies beside it, each within
+   * one of the `sources`.
+   */
+  saveManifest(sources: Sources, paths: string[], signal: AbortSignal): Promise<string> {
     const { command } = must(this.described, 'a backup is described before it is saved')
     const tags = ['--tag', manifestTag, '--tag', dataTagOf(this.snapshotId)]
+    return this.saveLast([...command, ...tags], sources, paths, signal)
+  }
+
+  /** As `saveManifest`. It has no tags of volumes, so the commands for single volumes pass over it. */
+  async saveIncrement(before: VolumeBackup, sources: Sources, paths: string[], signal: AbortSignal): Promise<void> {
+    const tags = [`run=${this.runId}`, `stack=${this.request.partOf}`, `${incrementTag}=${before.ID}`]
+    const command = ['backup', '--json', '--host', before.Origin, ...tags.flatMap((tag) => ['--tag', tag])]
+    this.snapshotId = await this.saveLast(command, sources, paths, signal)
+  }
+
+  private async saveLast(command: string[], sources: Sources, paths: string[], signal: AbortSignal): Promise<string> {
+    const { repository } = this
     let id: string | undefined
-    const end = await repository.attemptUnlocked([...command, ...tags, '--force', ...paths], {
+    const end = await repository.attemptUnlocked([...command, '--force', ...paths], {
       sources,
       signal,
       onJson: (value) => (id ??= (value as { snapshot_id?: string }).snapshot_id),
     })
-    if (end.code === 0) return
+    if (end.code === 0 && id !== undefined) return id
     // restic has saved it all the same.
     if (id !== undefined) await repository.runDeleting('remove a backup that lacks files', ['forget', id])
     throw end.code === 3 ? unreadError(end) : repository.explain('complete the backup', end)

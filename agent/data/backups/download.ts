@@ -3,13 +3,15 @@ import { join } from 'node:path'
 import { internal } from '#base/errors.js'
 import { textOf, type ByteString } from '#engine/snapshot/paths.js'
 import { applyPatch } from '#engine/volume/patch/apply-patch.js'
+import { damagedPatch } from '#engine/volume/patch/patch-format.js'
 import { makeRoom, type Claim } from '#engine/volume/room.js'
 import type { JobCall } from '#model/backups/backup-jobs.js'
 import { isAtLeast } from '#model/release.js'
 import { removeTree } from '#sys/remove-tree.js'
+import { readManifestOf } from './manifest.js'
 import type { ResticRepository } from './repository.js'
 import type { ResticEnd } from './restic.js'
-import { patchesFolder, selectManifest, type ManifestVolume } from './snapshots.js'
+import { patchesFolder, selectManifest, type Chain, type ManifestVolume } from './snapshots.js'
 import { findSparseFiles, sparseBytesMin, writeSparseFile, type SparseFile } from './sparse-files.js'
 
 /** Some of the volumes and directories of a backup. */
@@ -17,6 +19,8 @@ export interface SnapshotPart {
   repository: ResticRepository
   snapshotId: string
   volumes: ManifestVolume[]
+  /** Set for an increment. */
+  chain?: Chain | undefined
 }
 
 /** Directories that one run of restic restores. */
@@ -40,8 +44,30 @@ const sum = (volumes: readonly ManifestVolume[], key: 'bytes' | 'apparentBytes' 
 
 /** Downloads and verifies each directory as `TARGET/NAME`, without waiting for the disk. Throws `NoRoomError`. */
 export async function downloadSnapshot(part: SnapshotPart, target: string, claim: Claim, call: JobCall): Promise<void> {
-  const { repository, snapshotId, volumes } = part
   await mkdir(target, { recursive: true, mode: 0o700 })
+  if (!part.chain) return downloadBase(part, target, claim, call)
+  const { repository, volumes, chain } = part
+  const names = volumes.map(({ name }) => name)
+  const base = await readManifestOf(repository, chain.baseId, names)
+  await downloadBase({ repository, snapshotId: chain.baseId, volumes: base.volumes }, target, claim, call)
+  for (const { id: snapshotId, patches } of chain.links) {
+    const own = patches.filter(({ name }) => names.includes(name))
+    if (own.length === 0) continue
+    // The files may grow by all that the patch has.
+    await makeRoom(target, { bytes: 2 * own.reduce((total, { bytes }) => total + bytes, 0), inodes: 0 }, claim)
+    const download = { snapshot: selectManifest(snapshotId), paths: own.map(({ name }) => `${patchesFolder}/${name}`) }
+    await restore({ repository, snapshotId, volumes }, download, target, { signal: call.signal })
+    const readBase = (path: ByteString): never => {
+      throw damagedPatch(`the backups before it lack ${textOf(path)}`)
+    }
+    for (const { name } of own)
+      await applyPatch(join(target, patchesFolder, name), join(target, name), { readBase, signal: call.signal })
+    await removeTree(join(target, patchesFolder))
+  }
+}
+
+async function downloadBase(part: SnapshotPart, target: string, claim: Claim, call: JobCall): Promise<void> {
+  const { repository, snapshotId, volumes } = part
   const patched = volumes.flatMap(({ name, patchBytes }) => (patchBytes === undefined ? [] : name))
   const downloads: Download[] = [
     await planDownload(part, false),

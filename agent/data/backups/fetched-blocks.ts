@@ -2,7 +2,7 @@ import { constants } from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
 import { must } from '#base/assert.js'
 import { chunkBytes, readAt } from '#engine/volume/capture/blocks.js'
-import { cutExtents, type Extent } from '#engine/volume/patch/extents.js'
+import { cutExtents, toExtent, toRange, type Extent } from '#engine/volume/patch/extents.js'
 import { damagedPatch, type PatchedFile } from '#engine/volume/patch/patch-format.js'
 import { makeRoom } from '#engine/volume/room.js'
 import { countBytes, uniteRanges } from '#engine/volume/watch/ranges.js'
@@ -11,14 +11,15 @@ import type { Range } from '#engine/volume/watch/watch.js'
 /** `__O_TMPFILE` of fcntl.h. With `O_DIRECTORY`, it makes a file without a name, which no crash can leave behind. */
 const withoutName = 0o20_000_000
 
-/** The part of a patch's blocks that some of its files need. restic can only print them from their start. */
+/** The part of some patches' blocks that some of their files need. restic can only print them from their start. */
 export class FetchedBlocks implements AsyncDisposable {
   private constructor(private readonly file: FileHandle | undefined) {}
 
-  /** Throws `NoRoomError`. */
+  /** `places` says where the blocks of each patch lie among all, and `dump` gets its position. Throws `NoRoomError`. */
   static async fetch(
     extents: readonly Extent[],
-    dump: () => AsyncIterable<Uint8Array>,
+    places: readonly Range[],
+    dump: (position: number) => AsyncIterable<Uint8Array>,
     scratch: string,
   ): Promise<FetchedBlocks> {
     const stored = extents.flatMap(({ at, length }): Range[] => (at === undefined ? [] : [[at, at + length]]))
@@ -27,7 +28,10 @@ export class FetchedBlocks implements AsyncDisposable {
     await makeRoom(scratch, { bytes: countBytes(wanted), inodes: 1 })
     const file = await open(scratch, withoutName | constants.O_DIRECTORY | constants.O_RDWR, 0o600)
     try {
-      await copyRanges(dump(), wanted, file)
+      for (const [position, [start, end]] of places.entries()) {
+        const own = cutExtents(wanted.map(toExtent), [[0, start]], end).map(toRange)
+        if (own.length > 0) await copyRanges(dump(position), start, own, file)
+      }
     } catch (thrown) {
       await file.close()
       throw thrown
@@ -66,10 +70,11 @@ export class FetchedBlocks implements AsyncDisposable {
 
 async function copyRanges(
   chunks: AsyncIterable<Uint8Array>,
+  firstOffset: number,
   ranges: readonly Range[],
   file: FileHandle,
 ): Promise<void> {
-  let [offset, next] = [0, 0]
+  let [offset, next] = [firstOffset, 0]
   for await (const chunk of chunks) {
     const end = offset + chunk.length
     for (let range = ranges[next]; range && range[0] < end; range = ranges[++next]) {

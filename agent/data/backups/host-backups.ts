@@ -7,6 +7,7 @@ import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import type { JobCall, OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
 import { isDirectoryName } from '#model/backups/directory-name.js'
+import { isIncrementId } from '#model/backups/increment-id.js'
 import { mergeVolumeLabels } from '#model/data/restored-labels.js'
 import { followSeries, haveOneOrigin } from '#model/data/backup-lineage.js'
 import { repositoryError } from '#model/data/repository-faults.js'
@@ -29,7 +30,7 @@ import { forecastNextKeep } from './next-keep-forecast.js'
 import { PathSupplier } from './path-supplier.js'
 import { KeepJobs } from './keep-jobs.js'
 import { KeptReaders } from './kept-readers.js'
-import { readManifest } from './manifest.js'
+import { readManifest, readManifestOf } from './manifest.js'
 import { ResticRepository } from './repository.js'
 import { Restorer, type RestorerDeps } from './restorer.js'
 import {
@@ -55,7 +56,10 @@ export interface HostBackupsDeps extends StagedRestoresDeps, RestorerDeps {
    * is the time at which this host has created it, perhaps in place of a lost one.
    */
   usedRepositories: Bucket<true | number>
-  moments: Pick<VolumeMoments, 'capture' | 'captureExactly' | 'keptWatches' | 'listStrains' | 'saveWriters' | 'sweep'>
+  moments: Pick<
+    VolumeMoments,
+    'capture' | 'captureExactly' | 'keepers' | 'keptWatches' | 'listStrains' | 'saveWriters' | 'sweep'
+  >
 }
 
 export interface FoundBackup {
@@ -168,7 +172,9 @@ export class HostBackups implements VolumeBackups {
     const repository = await ResticRepository.prepare(this.deps, { ...order, ...call })
     await repository.checkExists()
     const output = new Writable({ write: (_chunk, _encoding, done) => done() })
-    for (const snapshot of [[snapshotId], selectManifest(snapshotId)]) {
+    const { chain } = isIncrementId(snapshotId) ? await readManifestOf(repository, snapshotId) : {}
+    const { baseId = snapshotId, links = [] } = chain ?? {}
+    for (const snapshot of [[baseId], ...[baseId, ...links.map(({ id }) => id)].map(selectManifest)]) {
       const end = await repository.attemptReading(
         ['dump', '--quiet', ...snapshot, '/'],
         { output },

@@ -5,19 +5,21 @@ import type { TarEntry } from '#base/tar/header.js'
 import { encodeHeader, endOfArchive, paddingFor, tarEntry } from '#base/tar/writer.js'
 import { byteString, textOf, type ByteString } from '#engine/snapshot/paths.js'
 import { parentOf, typeOf } from '#engine/volume/capture/changes.js'
+import type { Extent } from '#engine/volume/patch/extents.js'
+import { CombinedPatch } from '#engine/volume/patch/combined-patch.js'
 import {
   blocksFile,
   changesFile,
   decodePatch,
   isReplacedBy,
-  type Patch,
   type PatchedFile,
 } from '#engine/volume/patch/patch-format.js'
 import { typeNames } from '#engine/volume/single-files/encode-files.js'
 import type { SavedFile } from '#model/backups/backup-contents.js'
+import { toResticId } from '#model/backups/increment-id.js'
 import { readManifestOf } from './manifest.js'
 import type { ResticRepository } from './repository.js'
-import { patchesFolder, selectManifest, type ManifestVolume } from './snapshots.js'
+import { patchesFolder, selectManifest, type Chain, type ManifestVolume } from './snapshots.js'
 import { FetchedBlocks } from './fetched-blocks.js'
 import { checkSnapshotId, listSnapshotFiles } from './snapshot-files.js'
 
@@ -30,13 +32,21 @@ interface Place {
   volume: string
   /** Within the volume. */
   inner: ByteString
-  patch: Patch
+  patch: CombinedPatch['entries']
+  fetchBlocks(extents: readonly Extent[]): Promise<FetchedBlocks>
+}
+
+/** The patches of one volume, and the ids of the backups that have them. */
+interface Patches {
+  combined: CombinedPatch
+  ids: string[]
 }
 
 /** Reads single files of a node's backup as they were at its moment. Paths begin with `/VOLUME`. */
 export class PatchedFiles {
-  private volumes: ManifestVolume[] | undefined
-  private readonly patches = new Map<string, Patch>()
+  /** The volumes are those of the base. A backup that is no increment is its own base. */
+  private described: (Chain & { volumes: ManifestVolume[] }) | undefined
+  private readonly patches = new Map<string, Patches>()
 
   /** `scratch` is a directory for temporary files. */
   constructor(
@@ -72,11 +82,7 @@ export class PatchedFiles {
     const file = patch.get(inner)?.file
     if (!file && !isReplacedBy(patch, inner)) return yield* this.repository.dump(goal, [...snapshot, path])
     const wanted = [...patch].filter(([one]) => one === inner || one.startsWith(`${inner}/`))
-    await using blocks = await FetchedBlocks.fetch(
-      wanted.flatMap(([, entry]) => entry.file?.extents ?? []),
-      () => this.dumpPatch(volume, blocksFile),
-      this.scratch,
-    )
+    await using blocks = await place.fetchBlocks(wanted.flatMap(([, entry]) => entry.file?.extents ?? []))
     if (file && typeOf(file.attributes) !== constants.S_IFDIR) return yield* this.readFile(place, inner, blocks)
     const done = new Set([inner])
     if (!isReplacedBy(patch, inner)) yield* this.patchArchive(place, blocks, done)
@@ -113,35 +119,55 @@ export class PatchedFiles {
     path: ByteString,
     blocks: FetchedBlocks,
   ): AsyncGenerator<Uint8Array> {
-    const { file, firstName = path } = patch.get(path) ?? {}
+    const file = patch.get(path)?.file
     if (!file) return
-    const isWhole = isReplacedBy(patch, firstName)
+    const { basePath } = file
     yield* blocks.patch(
       file,
-      isWhole ? [] : this.repository.dump(goal, [...snapshot, `/${volume}${textOf(firstName)}`]),
+      basePath === undefined ? [] : this.repository.dump(goal, [...snapshot, `/${volume}${textOf(basePath)}`]),
     )
   }
 
   private async locate(path: string): Promise<Place> {
-    const { repository, snapshotId, patches } = this
     const [, volume = '', inner = ''] = /^\/([^/]*)(.*)$/s.exec(path) ?? []
-    this.volumes ??= await readManifestOf(repository, snapshotId).then(
-      ({ volumes }) => volumes,
-      async (thrown: unknown) => {
-        // It throws a better error if the whole backup is gone.
-        if (kindOf(thrown) === 'internal') await listSnapshotFiles(repository, snapshotId, '/', 0)
-        throw thrown
-      },
-    )
-    const { patchBytes, isBesideManifest } = this.volumes.find(({ name }) => name === volume) ?? {}
-    if (patchBytes !== undefined && !patches.has(volume))
-      patches.set(volume, await decodePatch(this.dumpPatch(volume, changesFile)))
-    const snapshot = isBesideManifest ? selectManifest(snapshotId) : [snapshotId]
-    return { snapshot, volume, inner: byteString(inner), patch: patches.get(volume) ?? new Map() }
+    const { baseId, links, volumes } = (this.described ??= await this.describe())
+    const { patchBytes, isBesideManifest } = volumes.find(({ name }) => name === volume) ?? {}
+    const later = links.flatMap(({ id, patches }) => (patches.some(({ name }) => name === volume) ? id : []))
+    const { combined, ids } =
+      this.patches.get(volume) ??
+      (await this.readPatches(volume, patchBytes === undefined ? later : [baseId, ...later]))
+    const dump = (position: number): AsyncGenerator<Uint8Array> =>
+      this.dumpPatch(ids[position] ?? '', volume, blocksFile)
+    return {
+      snapshot: isBesideManifest ? selectManifest(baseId) : [baseId],
+      volume,
+      inner: byteString(inner),
+      patch: combined.entries,
+      fetchBlocks: (extents) => FetchedBlocks.fetch(extents, combined.places, dump, this.scratch),
+    }
   }
 
-  private dumpPatch(volume: string, file: string): AsyncGenerator<Uint8Array> {
-    return this.repository.dump(goal, [...selectManifest(this.snapshotId), `/${patchesFolder}/${volume}/${file}`])
+  private async describe(): Promise<Chain & { volumes: ManifestVolume[] }> {
+    const { repository, snapshotId } = this
+    const { volumes, chain } = await readManifestOf(repository, snapshotId).catch(async (thrown: unknown) => {
+      // It throws a better error if the whole backup is gone.
+      if (kindOf(thrown) === 'internal')
+        await listSnapshotFiles(repository, snapshotId, '/', 0, [toResticId(snapshotId)])
+      throw thrown
+    })
+    if (!chain) return { baseId: snapshotId, links: [], volumes }
+    return { ...chain, volumes: (await readManifestOf(repository, chain.baseId)).volumes }
+  }
+
+  private async readPatches(volume: string, ids: string[]): Promise<Patches> {
+    const patches = { combined: new CombinedPatch(), ids }
+    for (const id of ids) patches.combined.add(await decodePatch(this.dumpPatch(id, volume, changesFile)))
+    this.patches.set(volume, patches)
+    return patches
+  }
+
+  private dumpPatch(id: string, volume: string, file: string): AsyncGenerator<Uint8Array> {
+    return this.repository.dump(goal, [...selectManifest(id), `/${patchesFolder}/${volume}/${file}`])
   }
 }
 

@@ -47,12 +47,12 @@ export async function openBackup(
   const repository = await ResticRepository.prepare(deps, { ...order, ...call })
   const identity = await deps.identity()
   try {
-    const { volumes } = await readManifestOf(repository, snapshotId, names)
+    const { volumes, chain } = await readManifestOf(repository, snapshotId, names)
     return {
       sources: volumes,
       fetch: (some, folder, fetchCall) =>
         downloadSnapshot(
-          { repository, snapshotId, volumes: volumes.filter(({ name }) => some.includes(name)) },
+          { repository, snapshotId, chain, volumes: volumes.filter(({ name }) => some.includes(name)) },
           folder,
           claimOf(order.targets),
           fetchCall,

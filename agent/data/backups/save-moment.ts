@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { LiveSource } from '#engine/volume/patch/live-source.js'
 import { applyScript } from '#engine/volume/patch/patch-format.js'
 import type { Moment } from '#engine/volume/volume-moments.js'
-import type { VolumeBackup } from '#model/data/volume-backup.js'
+import type { SavedLink } from './backup-chains.js'
 import type { BackupRun, SaveDeps } from './backup-run.js'
 import { checkLinkTargets } from './link-targets.js'
 import { encodeManifest } from './manifest.js'
@@ -14,10 +14,7 @@ import { manifestFile, patchesFolder, type Manifest, type ManifestVolume } from 
  * Writes a moment to the repository as a complete backup. The run has already saved the base of the `live` sources. Without any,
  * the copies are its data.
  */
-export async function saveMoment(
-  deps: SaveDeps,
-  { run, moment, live }: MomentPart,
-): Promise<{ backup: VolumeBackup; manifest: Manifest }> {
+export async function saveMoment(deps: SaveDeps, { run, moment, live }: MomentPart): Promise<SavedLink> {
   const { signal, timeMs } = moment
   const { paths } = run.request
   const copies = moment.volumes.filter(({ name }) => !live.some((one) => one.name === name))
@@ -36,33 +33,46 @@ export async function saveMoment(
     if (deps.volumes.has(volume.name)) volume.labels = deps.volumes.labelsOf(volume.name)
   // All files of a copy are new. A snapshot has the stamps of the live files, which a write through mmap may keep.
   if (live.length === 0) run.checkEnd(await run.saveData(copies, ['--force'], { signal }))
+  const saved = { backup, manifest, baseManifestId: '' }
   const lastSteps = await Promise.allSettled([
-    saveManifest(run, moment, manifest, live.length === 0 ? [] : copies, live),
+    saveManifest(run, moment, manifest, live.length === 0 ? [] : copies, live).then(
+      (id) => (saved.baseManifestId = id),
+    ),
     run.findWholeId().then((id) => (backup.ID = id)),
   ])
   for (const step of lastSteps) if (step.status === 'rejected') throw step.reason
-  return { backup, manifest }
+  return saved
 }
 
 async function saveManifest(
   run: BackupRun,
-  { folder, signal }: Moment,
+  moment: Moment,
   manifest: Manifest,
   copies: Moment['volumes'],
   live: readonly LiveSource[],
-): Promise<void> {
-  const patches = live.flatMap(({ name, patch }) =>
-    patch ? { name: `${patchesFolder}/${name}`, folder: patch.folder } : [],
-  )
-  const addFile = async (name: string, file: string, content: string): Promise<Moment['volumes'][number]> => {
-    await writeFile(join(folder, file), content, { mode: 0o600 })
-    return { name, folder: join(folder, file) }
-  }
-  const beside = [await addFile(manifestFile, '.manifest', encodeManifest(manifest)), ...copies]
+): Promise<string> {
+  const [patches, { signal }] = [listPatchFolders(live), moment]
+  const beside = [await addManifest(moment, manifest), ...copies]
   const paths = beside.map(({ name }) => name)
   if (patches.length === 0) return run.saveManifest(beside, paths, signal)
-  const script = await addFile(`${patchesFolder}/.apply`, '.script', applyScript)
-  await run.saveManifest([...beside, ...patches, script], [...paths, patchesFolder], signal)
+  const script = await addFile(moment, `${patchesFolder}/.apply`, '.script', applyScript)
+  return run.saveManifest([...beside, ...patches, script], [...paths, patchesFolder], signal)
+}
+
+export const listPatchFolders = (live: readonly LiveSource[]): Moment['volumes'] =>
+  live.flatMap(({ name, patch }) => (patch ? { name: `${patchesFolder}/${name}`, folder: patch.folder } : []))
+
+export const addManifest = (moment: Moment, manifest: Manifest): Promise<Moment['volumes'][number]> =>
+  addFile(moment, manifestFile, '.manifest', encodeManifest(manifest))
+
+async function addFile(
+  { folder }: Moment,
+  name: string,
+  file: string,
+  content: string,
+): Promise<Moment['volumes'][number]> {
+  await writeFile(join(folder, file), content, { mode: 0o600 })
+  return { name, folder: join(folder, file) }
 }
 
 function describePlace({ name, bytes }: ManifestVolume, live: readonly LiveSource[]): Partial<ManifestVolume> {
@@ -73,7 +83,7 @@ function describePlace({ name, bytes }: ManifestVolume, live: readonly LiveSourc
 }
 
 /** The sizes are for the manifest, and show whether a volume has lost its content. */
-async function describeSource(
+export async function describeSource(
   { volumes }: SaveDeps,
   moment: Moment,
   name: string,

@@ -1,5 +1,6 @@
 import { conflict, notFound } from '#base/errors.js'
 import type { TreeSize } from '#engine/volume/tree-size.js'
+import { isIncrementId, toResticId } from '#model/backups/increment-id.js'
 import { seriesIn } from '#model/data/backup-lineage.js'
 import type { RestoreRequest, VolumeBackup } from '#model/data/volume-backup.js'
 import type { ResticRepository } from './repository.js'
@@ -12,6 +13,8 @@ import { listUpTo } from './time-choice.js'
  *
  * If the first was read from volumes in use, it is only a base, from before the moment. The second then also has the
  * patches, and the volumes of that moment which had to be copied.
+ *
+ * An increment is one snapshot, with a manifest and the patches that lead from the link before it to its own moment.
  */
 
 export const manifestFile = 'skep-manifest.json'
@@ -20,10 +23,10 @@ export const manifestTag = 'skep-manifest'
 export const dataTagOf = (snapshotId: string): string => `data=${snapshotId.slice(0, 8)}`
 
 /** restic's arguments that name the snapshot with the manifest. */
-export const selectManifest = (snapshotId: string): string[] => [
-  ...['--tag', `${manifestTag},${dataTagOf(snapshotId)}`],
-  'latest',
-]
+export const selectManifest = (snapshotId: string): string[] =>
+  isIncrementId(snapshotId) ? [toResticId(snapshotId)] : ['--tag', `${manifestTag},${dataTagOf(snapshotId)}`, 'latest']
+/** Marks an increment. Its value is the id of the link before it. */
+export const incrementTag = 'skep-increment'
 /** Beside the manifest. It has a directory for each volume with a patch. No volume's name begins with a dot. */
 export const patchesFolder = '.skep-patch'
 
@@ -35,6 +38,21 @@ export interface Manifest {
   /** The host that has made the backup. Empty if the manifest does not say. */
   engineId: string
   volumes: ManifestVolume[]
+  /** Set for an increment. */
+  chain?: Chain | undefined
+}
+
+/** All that an increment rests on. */
+export interface Chain {
+  baseId: string
+  /** The oldest first. The last is the increment itself. */
+  links: ChainLink[]
+}
+
+export interface ChainLink {
+  id: string
+  /** For the sources that have changed. */
+  patches: { name: string; bytes: number }[]
 }
 
 export interface ManifestVolume extends TreeSize {

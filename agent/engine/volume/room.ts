@@ -95,6 +95,11 @@ export async function freeRoom(folder: string, size: TreeSize, claim: Claim): Pr
 /** Use it in place of `checkRoom` when the copy follows at once, which may be faster than a deletion. */
 export async function makeRoom(folder: string, size: TreeSize, claim: Claim = 'copy'): Promise<void> {
   await freeRoom(folder, size, claim)
+  await checkFreeRoom(folder, size, claim)
+}
+
+/** Throws `NoRoomError` unless a tree of this size fits beside the kept data. */
+export async function checkFreeRoom(folder: string, size: TreeSize, claim: Claim): Promise<void> {
   checkFits(size, await findFreeRoom(folder, claim))
 }
 

@@ -90,6 +90,8 @@ interface CaptureOptions {
   packings?: ReadonlyMap<string, Packing>
   /** For a backup. See `BackupRoom`. */
   reading?: LiveReading | string | undefined
+  /** For a backup that is not worth the deletion of a snapshot. */
+  sparesKept?: boolean
 }
 
 /** A capture in progress. */
@@ -116,19 +118,22 @@ export class VolumeMoments {
   readonly keptWatches: KeptWatches
   /** What a snapshot's comparison has found in data without a watch. */
   readonly mismatch: RecentMismatch
+  /** What others keep from one moment to the next. `sweep` includes it. */
+  readonly keepers = new Set<{ sweep(): void }>()
   /** By the name of the source. */
   private readonly strains = new Map<string, Strain>()
 
   constructor(private readonly deps: VolumeMomentsDeps) {
     this.kept = new KeptSeries(deps)
     this.keptWatches = new KeptWatches(deps.clock)
+    this.keepers.add(this.keptWatches)
     this.mismatch = new RecentMismatch(deps.clock)
   }
 
   /** Removes what no further moment will use, and gives room to containers that need it. */
   async sweep(): Promise<void> {
     await this.kept.sweep()
-    this.keptWatches.sweep()
+    for (const keeper of this.keepers) keeper.sweep()
   }
 
   /** The sources whose freeze grows with their data, as their last captures have found them. */
@@ -205,7 +210,9 @@ export class VolumeMoments {
     const lease = seriesId === undefined ? this.leaseOnce(version) : await this.kept.lease(seriesId)
     const { series } = lease
     const isBackup = seriesId === undefined && !sources.isMeasured
-    const backupRoom = isBackup ? new BackupRoom(this.deps, series.folder, sources.reading) : undefined
+    const backupRoom = isBackup
+      ? new BackupRoom(this.deps, series.folder, sources.reading, !sources.sparesKept)
+      : undefined
     using locks = this.watchLocks(names)
     let room: Awaited<ReturnType<typeof watchRoom>> | undefined
     let signal: ReturnType<typeof anySignal> | undefined

@@ -1,16 +1,20 @@
 import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
-import { wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
+import { newestBackupOf, wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
 import { damageRemedy, describeLateBackup, type BackupStatus } from '#model/data/backup-status.js'
 import { serverOf } from '#model/data/repository-server.js'
 import { isDeadHost } from '#model/hosts/outages.js'
 import { nodeSubject, stackSubject, swarmSubject, type Fault } from '#model/monitoring/problem.js'
+import { describeTime } from '#model/monitoring/problem-text.js'
 import { nodeName } from '#model/node.js'
+import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
 import { stackBackupStatusOf } from '../../stack-copies/rules/backup-summary.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** More late backups than this most likely have one cause. */
 const separateMax = 3
+/** One or two may fail while a repository restarts. */
+const incrementalFailuresMin = 3
 
 interface LateBackup {
   record: StackBackupRecord
@@ -33,7 +37,36 @@ export function stackBackupFaults(tx: ReadTx, nowMs: number): Fault[] {
   return [
     ...toFaults(tx, swarmSubject, late.filter(isShared)),
     ...late.flatMap((one) => (isShared(one) ? [] : toFaults(tx, stackSubject(one.record.id), [one]))),
+    ...(late.length > 0 ? [] : incrementalFaults(tx)),
   ]
+}
+
+/** They mostly have the repository as their common cause, so they are one problem, which a late backup takes over. */
+function incrementalFaults(tx: ReadTx): Fault[] {
+  const [shown, ...others] = tx
+    .list('stackBackup')
+    .filter(({ incrementalFailure }) => (incrementalFailure?.count ?? 0) >= incrementalFailuresMin)
+    .sort((a, b) => (a.id < b.id ? -1 : 1))
+  const newest = newestBackupOf(shown)
+  if (!shown || !newest || holdsSchedules(tx)) return []
+  const since = describeTime(newest.wholeAtMs || newest.timeMs)
+  const rest = others.length > 0 ? ` Those of ${listSome(others.map(({ id }) => id))} are late too.` : ''
+  return [
+    {
+      code: 'backup-late',
+      subject: swarmSubject,
+      level: 'problem',
+      message: `The changes of stack ${shown.id} since ${since} are in no backup. ${asSentence(shown.incrementalFailure?.error ?? '')}${rest}`,
+      remedy: 'Fix the cause, then run "skep backup now".',
+      nodeId: findDeadHostId(tx, [shown, ...others]),
+    },
+  ]
+}
+
+/** Empty unless all of these have data on one host that is dead. */
+function findDeadHostId(tx: ReadTx, records: readonly StackBackupRecord[]): string {
+  const deadIds = records.map(({ last }) => last?.data.find((one) => isDeadHost(tx.get('node', one.nodeId)))?.nodeId)
+  return (new Set(deadIds).size === 1 && deadIds[0]) || ''
 }
 
 function toFaults(tx: ReadTx, subject: Fault['subject'], all: readonly LateBackup[]): Fault[] {
@@ -52,16 +85,16 @@ function toFaults(tx: ReadTx, subject: Fault['subject'], all: readonly LateBacku
   const nameOf = ({ record: { id } }: LateBackup): string => (id === wholeSwarm ? 'the swarm' : `stack ${id}`)
   const others = all.filter((one) => one !== shown).map(nameOf)
   const rest = others.length > 0 ? ` The backups of ${listSome(others)} are late too.` : ''
-  const deadIds = all.map(
-    ({ record }) => record.last?.data.find((one) => isDeadHost(tx.get('node', one.nodeId)))?.nodeId,
-  )
   const lead = status.State === 'failed' ? 'Fix the cause, then run' : 'To see what it waits for, run'
   return [
     {
       ...fault,
       message: `The backup of ${nameOf(shown)} ${describeLateBackup(status)}${rest}`,
       remedy: `${lead} "skep backup now${subject.id && ` ${subject.id}`}".`,
-      nodeId: (new Set(deadIds).size === 1 && deadIds[0]) || '',
+      nodeId: findDeadHostId(
+        tx,
+        all.map(({ record }) => record),
+      ),
     },
   ]
 }

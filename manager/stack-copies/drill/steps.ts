@@ -1,6 +1,7 @@
 import { conflict } from '#base/errors.js'
 import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import { drillActor, type DrillRun } from '#model/backups/backup-drill.js'
+import { newestBackupOf } from '#model/backups/stack-backup-record.js'
 import { ask, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { JudgeDeps } from '../../stacks/judge.js'
@@ -38,12 +39,12 @@ export function updateRun(tx: WriteTx, { stack, run }: Drill, fields: Partial<Dr
 export async function beginRestore(deps: DrillDeps, drill: Drill, signal: AbortSignal): Promise<void> {
   const { store, clock, ids } = deps
   const [{ stack }, { copy }, startedAtMs] = [drill, drill.run, clock.nowMs()]
-  const [place, backup] = [findBackupPlace(store.view()), store.view().get('stackBackup', stack)?.last]
+  const [place, backup] = [findBackupPlace(store.view()), newestBackupOf(store.view().get('stackBackup', stack))]
   if (!place || !backup)
     return endDrill(deps, drill, { outcome: 'interrupted', message: 'The stack no longer has backups.' })
   const description = await deps.openCatalog(place, signal).readStack(backup.id)
   const neighbours = chooseNeighbours(store.view(), drill)
-  const neighbourIds = neighbours.flatMap((name) => store.view().get('stackBackup', name)?.last?.id ?? [])
+  const neighbourIds = neighbours.flatMap((name) => newestBackupOf(store.view().get('stackBackup', name))?.id ?? [])
   const survey = surveyBackup(description, copy, neighbours)
   const facts = { ...survey, neighbours, startedAtMs, backupId: backup.id, backupTimeMs: backup.timeMs }
   const missing = findMissingData(description, backup.skipped)

@@ -7,6 +7,7 @@ import { describeGaps } from '#model/backups/backup-gaps.js'
 import { leftOutReasons } from '#model/backups/left-out.js'
 import { policyOf } from '#model/backups/restore-kind.js'
 import type { RestorePlan } from '#model/backups/restore-requests.js'
+import { newestBackupOf } from '#model/backups/stack-backup-record.js'
 import { describeBackupReason } from '#model/backups/stack-moment.js'
 import type { RestoreOrder, RestorePart } from '#model/backups/stack-restore.js'
 import { describeAuthor } from '#model/backups/twin-swarms.js'
@@ -79,13 +80,14 @@ async function plan(deps: RestoreDeps, choice: Choice): Promise<RestorePlan> {
   using limit = limitTime(deps)
   const catalog = openRepository(deps, choice, limit.signal)
   // Each start of restic is slow, so the backup that will probably be chosen is read during the listing.
-  const lastId = place ? undefined : store.view().get('stackBackup', original)?.last?.id
+  const lastId = place ? undefined : newestBackupOf(store.view().get('stackBackup', original))?.id
   const likelyId = lastId?.startsWith(at) ? lastId : undefined
   const [listing, likely] = await Promise.all([
     listBackups(catalog, choice),
     likelyId === undefined ? undefined : catalog.readStack(likelyId).catch(() => undefined),
   ])
-  const { id: backupId, timeMs, revision, isScheduled } = chooseStackBackup(listing, original, at, clock.nowMs())
+  const chosen = chooseStackBackup(listing, original, at, clock.nowMs())
+  const { id: backupId, timeMs, revision } = chosen
   const running = findRunningRestore(store.view(), stack)
   if (running?.backupId === backupId && stageOf(running) !== 'stuck-swap')
     return describeRunning(running, { momentId: backupId, timeMs, revision })
@@ -103,7 +105,7 @@ async function plan(deps: RestoreDeps, choice: Choice): Promise<RestorePlan> {
   return {
     id,
     momentId: backupId,
-    reason: describeBackupReason(isScheduled),
+    reason: describeBackupReason(chosen),
     backupId,
     timeMs: Math.min(timeMs, ...used.map((group) => group.timeMs)),
     revision,

@@ -3,6 +3,7 @@ import { messageOf, notFound, unavailable } from '#base/errors.js'
 import { shortId } from '#base/short-id.js'
 import type { Actor } from '#model/access/actor.js'
 import { describeGaps } from '#model/backups/backup-gaps.js'
+import { newestBackupOf } from '#model/backups/stack-backup-record.js'
 import { describeBackupReason, type MomentList, type StackMoment } from '#model/backups/stack-moment.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { describeUnreadable } from '#model/backups/unreadable-records.js'
@@ -74,14 +75,14 @@ async function listBackups(
 ): Promise<Omit<MomentList, 'isRemoved'>> {
   const place = findBackupPlace(store.view())
   if (!place || !openCatalog) return { moments: [], unasked: [] }
-  const last = store.view().get('stackBackup', stack)?.last
+  const last = newestBackupOf(store.view().get('stackBackup', stack))
   using limit = new TimeLimit(clock, repositoryTimeoutMs, () => unavailable('it does not answer'))
   try {
     const listing = await openCatalog(place, limit.signal).list()
     const { stacks, twinIds = [] } = listing
     const moments = stacks
       .filter((backup) => backup.stack === stack && !twinIds.includes(backup.id))
-      .map(({ id, timeMs, revision, bytes, isScheduled, ...rest }): StackMoment => {
+      .map(({ id, timeMs, revision, bytes, ...rest }): StackMoment => {
         const { data, lacks } = id === last?.id ? compareData(last, present) : { data: [], lacks: [] }
         return {
           id: shortId(id),
@@ -89,7 +90,8 @@ async function listBackups(
           state: 'kept',
           error: '',
           timeMs,
-          reason: describeBackupReason(isScheduled),
+          reason: describeBackupReason(rest),
+          ...(rest.isIncremental && { isIncremental: true }),
           revision,
           places: ['repository'],
           bytes,

@@ -1,5 +1,5 @@
 import type { BackupSummary } from '#model/backups/backup-summary.js'
-import { wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
+import { newestBackupOf, wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
 import { backupStatusOf, describeLateBackup, type BackupStatus } from '#model/data/backup-status.js'
 import type { Service } from '#model/service.js'
 import { encodeCopySummary, summarizeCopy } from '#model/stacks/copy-summary.js'
@@ -11,7 +11,8 @@ import { holdsSchedules, toHeldStatus, withoutHeldTime } from '../../activities/
 import { sealOf } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 
-export function stackBackupStatusOf(tx: ReadTx, { schedule, last }: StackBackupRecord, nowMs: number): BackupStatus {
+export function stackBackupStatusOf(tx: ReadTx, record: StackBackupRecord, nowMs: number): BackupStatus {
+  const [{ schedule }, last] = [record, newestBackupOf(record)]
   // A partial backup must not make a stack look freshly saved.
   const whole = last && last.wholeAtMs !== 0 ? { ...last, timeMs: last.wholeAtMs ?? last.timeMs } : undefined
   const status = backupStatusOf(withoutHeldTime(tx, schedule), whole, nowMs)

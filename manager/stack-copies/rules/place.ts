@@ -1,6 +1,7 @@
 import { must } from '#base/assert.js'
 import { conflict } from '#base/errors.js'
 import { placeSecretName, type BackupPlace } from '#model/backups/backup-place.js'
+import { withoutIncremental } from '#model/backups/stack-backup-record.js'
 import type { BackupRecord, LastBackup } from '#model/data/backup-record.js'
 import { applySettings } from '#model/data/backup-schedule.js'
 import type { SecretId } from '#model/ids.js'
@@ -57,7 +58,9 @@ export function writeBackupPlace(
   if (isSame) return
   const error = `the swarm no longer uses ${old.repository}`
   updateRemovals(tx, (all) => all.map((one) => ({ ...one, error, isGivenUp: true })))
-  for (const { last: _last, loose: _loose, checkError: _error, ...record } of tx.list('stackBackup'))
+  for (const { last: _last, loose: _loose, checkError: _error, ...record } of tx
+    .list('stackBackup')
+    .map(withoutIncremental))
     tx.update('stackBackup', { ...record, schedule: applySettings(undefined, record.schedule, nowMs) })
 }
 

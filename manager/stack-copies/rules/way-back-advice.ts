@@ -2,6 +2,7 @@
 import { shortId } from '#base/short-id.js'
 import { policyOf } from '#model/backups/restore-kind.js'
 import type { DataSource, SavedGroup } from '#model/backups/stack-backup.js'
+import { newestBackupOf } from '#model/backups/stack-backup-record.js'
 import {
   adviseChoice,
   momentIdBefore,
@@ -28,7 +29,7 @@ export const isRemoval: Wish = ({ kind }) => kind === 'removal'
 /** The part of the list of moments that needs no question to a node or the repository. Of the backups, that is the last one. */
 function listKnownMoments(tx: ReadTx, stack: string): KnownMoment[] {
   const snapshots = listMomentRows(tx, stack).filter(({ state }) => state === 'kept')
-  const [removal, backup] = [tx.get('stackSnapshot', removalIdOf(stack)), tx.get('stackBackup', stack)?.last]
+  const [removal, backup] = [tx.get('stackSnapshot', removalIdOf(stack)), newestBackupOf(tx.get('stackBackup', stack))]
   const moments: KnownMoment[] = snapshots.map((one) => ({
     ...one.description,
     id: momentIdOf(one),

@@ -19,6 +19,7 @@ import { saveData, type GroupResult } from './save-data.js'
 import { saveImages } from './save-images.js'
 import { saveLooseData } from './save-loose-data.js'
 import { findBackupBlocker, surveyStack } from './survey.js'
+import { hasUnsavedChanges, repeatsLast } from './unsaved-changes.js'
 import { findSkipReason, listSkippedParts, toLeftOut, type IncludedData } from '../rules/stack-data.js'
 import { describeStackObjects } from '../rules/stack-objects.js'
 import { findUnmountedVolumes, type UnmountedVolumes } from '../rules/unmounted-volumes.js'
@@ -38,7 +39,7 @@ export async function backUp(given: Run, place: BackupPlace, opened: OpenedRepos
 }
 
 async function backUpStack(run: Run, { clusterId }: BackupPlace, opened: OpenedRepository): Promise<RunOutcome> {
-  const { deps, survey, isScheduled } = run
+  const { deps, survey, isScheduled, isIncremental } = run
   const { stack } = survey
   const view = deps.store.view()
   const earlier = findBackupWaiter(view, stack)?.description
@@ -50,22 +51,33 @@ async function backUpStack(run: Run, { clusterId }: BackupPlace, opened: OpenedR
   // A change that was undone between two checks leaves the same specs, but not the same data.
   const checkOvertaken = (): boolean => (isOvertaken ||= readRevision() !== newest || hasChanged(run))
   const unmounted = await findUnmounted(run)
-  const results = await saveData(run, checkOvertaken, [...unmounted.groups, ...unmounted.unseen])
+  const unmountedGroups = [...unmounted.groups, ...unmounted.unseen]
+  if (isIncremental && !(await hasUnsavedChanges(run, unmountedGroups))) return { failures: [] }
+  const results = await saveData(run, checkOvertaken, unmountedGroups)
   if (checkOvertaken()) return { failures: [], isOvertaken }
   const { images, leftOut: leftOutImages, failures: ofImages } = await saveImages(run, opened)
   const failures = [...listFailures(results), ...ofImages]
   // Without any new data, it would only pair the present code with the data of the last backup.
   const written = results.filter(({ group }) => !isOnlyRead(group) && !group.layers)
   if (failures.length > 0 && !(written.length > 0 ? written : results).some(({ fresh }) => fresh)) return { failures }
-  run.report(stepOf('saving the services, secrets and configs'))
   const summary = summarize(run, results, [...unmounted.leftOut, ...leftOutImages])
+  if (isIncremental && repeatsLast(run, summary)) return { failures }
+  run.report(stepOf('saving the services, secrets and configs'))
   const { timeMs, bytes, data, readOnlyData, layers, leftOut } = summary
   const description = { stack, clusterId, timeMs, revision, bytes, isScheduled, objects, data, layers, images, leftOut }
   const reasons = failures.map((failure) => messageOf(failure).slice(0, errorLengthMax))
   const ofPartial = reasons.length > 0 && { isPartial: true, gaps: listGaps(results, ofImages), failures: reasons }
-  const { id } = await run.catalog.saveStack({ ...description, readOnlyData, ...ofPartial, ...describeApart(results) })
+  const { id } = await run.catalog.saveStack({
+    ...description,
+    readOnlyData,
+    ...(isIncremental && { isIncremental }),
+    ...ofPartial,
+    ...describeApart(results),
+  })
   const wholeAtMs = run.last?.wholeAtMs ?? run.last?.timeMs ?? 0
-  return { made: { ...summary, id, revision, images, ...(ofPartial && { wholeAtMs }) }, failures }
+  const isUnwatched = results.some(({ group, fresh }) => fresh?.isWatched === false && !isOnlyRead(group))
+  const made = { ...summary, id, revision, images, ...(ofPartial && { wholeAtMs }) }
+  return { made, failures, ...(isUnwatched && { unwatchedPauseMs: summary.pauseMs }) }
 }
 
 /** The state is saved whatever becomes of the data outside stacks, because every recovery begins with it. */

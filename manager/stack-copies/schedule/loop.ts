@@ -8,9 +8,11 @@ import { isBeingRestored } from '../../stacks/rules/operations/activities.js'
 import { nameActivity } from '../../stacks/rules/operations/activity-text.js'
 import { backupWaitMaxMs } from '../../stacks/rules/operations/table.js'
 import { EarlyRuns } from './early-runs.js'
+import { IncrementalPace } from './incremental-pace.js'
 import { lookEveryMs, LooseWatch } from './loose-watch.js'
+import { takesIncrements } from './orders.js'
 import { stepOf, type StackBackupDeps } from './run.js'
-import { Runner, type BackupJob } from './runner.js'
+import { Runner, type BackupJob, type StackJob } from './runner.js'
 import { findBackupBlocker, surveyStack, type Survey } from './survey.js'
 import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
 import { batch } from '../../store/batch.js'
@@ -19,6 +21,7 @@ import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import type { ReadTx, TableName } from '../../store/store.js'
 import { listRemovals } from '../rules/backup-removals.js'
+import { findBackupWaiter } from '../rules/backup-instead.js'
 import { findBackupPlace } from '../rules/place.js'
 import { groupSavedServices } from '../rules/policy.js'
 import { nextRecord, putRecord } from '../rules/records.js'
@@ -42,7 +45,7 @@ const unrelatedTables: readonly TableName[] = [
 
 /**
  * Serves the repository of `skep backup setup`. It starts the backups of stacks, then that of the swarm, and last the check
- * of the repository. A new leader finds in the records what is still due.
+ * of the repository. In between, it saves the stacks' changes. A new leader finds in the records what is still due.
  */
 class StackBackupLoop implements LoopHandler {
   readonly name = 'stack backups'
@@ -53,6 +56,8 @@ class StackBackupLoop implements LoopHandler {
   private readonly looks: Jobs<undefined>
   /** By stack. */
   private readonly backups: Jobs<BackupJob>
+  private readonly incrementals: Jobs<StackJob>
+  private readonly pace = new IncrementalPace()
   private readonly checks: Jobs<BackupPlace>
   private readonly removals: Jobs<BackupPlace>
   /** Since when each stack that is due has waited, on the monotonic clock. */
@@ -73,7 +78,16 @@ class StackBackupLoop implements LoopHandler {
       ...common,
       run: async (job, signal) => {
         if (await this.runner.backUp(job, signal)) this.earlyRuns.noteRun(job.survey, job.record)
+        this.pace.noteWholeRun(
+          job.record,
+          deps.store.view().get('stackBackup', job.record.id) ?? job.record,
+          deps.clock.monotonicMs(),
+        )
       },
+    })
+    this.incrementals = loop.jobs<StackJob>({
+      ...common,
+      run: async (job, signal) => this.pace.noteRun(job.record.id, await this.runner.backUpChanges(job, signal)),
     })
     this.looseWatch = new LooseWatch(deps)
     this.looks = loop.jobs<undefined>({
@@ -107,7 +121,7 @@ class StackBackupLoop implements LoopHandler {
       if (change.object.removals !== change.old?.removals) this.lookAgain()
     } else this.isStale ||= !unrelatedTables.includes(change.table)
     if (change.table === 'cluster' && !deepEqual(change.old?.backups, change.object.backups))
-      for (const jobs of [this.backups, this.checks, this.removals]) jobs.cancelWhere(() => true)
+      for (const jobs of [this.backups, this.incrementals, this.checks, this.removals]) jobs.cancelWhere(() => true)
     if (change.table === 'node' && canAnswer(change.object) && !canAnswer(change.old))
       this.returnedNodeIds.add(change.object.id)
   }
@@ -145,7 +159,9 @@ class StackBackupLoop implements LoopHandler {
     const ended = view.list('stackBackup').filter(({ id }) => !wanted.has(id))
     for (const { id } of ended) {
       this.backups.cancel(id)
+      this.incrementals.cancel(id)
       this.earlyRuns.forget(id)
+      this.pace.forget(id)
     }
     await batch(store, ended, (tx, { id }) => tx.remove('stackBackup', id))
     const changed = surveys.filter(
@@ -174,16 +190,43 @@ class StackBackupLoop implements LoopHandler {
     const records = due.map(({ record }) => record)
     for (const job of due) this.startUnlessBlocked(view, { ...job, due: records })
     this.startCheckIfIdle(view, place, 0)
+    this.startIncrementals(view, place, surveys)
+  }
+
+  /** Those that are the latest come first. */
+  private startIncrementals(view: ReadTx, place: BackupPlace, surveys: readonly Survey[]): void {
+    const { clock } = this.deps
+    if (holdsSchedules(view) || !takesIncrements(view) || this.findTurnHolder()) return
+    // With many stacks, one would always be running.
+    if (this.backups.running().length === 0 && (isRemovalDue(view) || this.isCheckDue(view, 0))) return
+    const nowMs = clock.monotonicMs()
+    const due = surveys.flatMap((survey) => {
+      const { stack } = survey
+      const record = view.get('stackBackup', stack)
+      const isBusy = this.backups.has(stack) || this.incrementals.has(stack) || this.waitsSinceMs.has(stack)
+      if (!record || stack === wholeSwarm || isBusy) return []
+      const lateMs = nowMs - this.pace.findDueMs(record, nowMs, clock.nowMs())
+      if (!this.hasPassed(-lateMs) || findBackupWaiter(view, stack)) return []
+      if (!findBackupBlocker(view, survey, lateMs)) return { place, survey, record, lateMs }
+      this.hasPassed(backupWaitMaxMs - lateMs)
+      return []
+    })
+    const free = stacksAtOnce - this.incrementals.running().length
+    for (const job of due.sort((a, b) => b.lateMs - a.lateMs).slice(0, free))
+      this.incrementals.start(job.record.id, job)
   }
 
   /** A running backup may refer to the data that goes. */
   private startRemovalIfIdle(view: ReadTx, place: BackupPlace): void {
-    const isDue = listRemovals(view).some(({ error }) => error === '') && mayDelete(view)
-    if (isDue && this.backups.running().length === 0 && !this.findTurnHolder()) this.removals.start('removal', place)
+    if (isRemovalDue(view) && this.isIdle()) this.removals.start('removal', place)
+  }
+
+  private isIdle(): boolean {
+    return this.backups.running().length + this.incrementals.running().length === 0 && !this.findTurnHolder()
   }
 
   private startCheckIfIdle(view: ReadTx, place: BackupPlace, lateMs: number): void {
-    if (this.backups.running().length === 0 && this.isCheckDue(view, lateMs) && !this.findTurnHolder())
+    if (this.backups.running().length === 0 && this.isCheckDue(view, lateMs) && this.isIdle())
       this.checks.start('check', place)
   }
 
@@ -227,6 +270,7 @@ class StackBackupLoop implements LoopHandler {
   /** The swarm's state comes after the stacks, so that it has the records of their backups. */
   private findEarlierWork(view: ReadTx, { record }: BackupJob, isLate: boolean): string | undefined {
     const running = this.backups.running().length
+    if (this.incrementals.has(record.id)) return 'its incremental backup'
     if (record.id !== wholeSwarm) return running < stacksAtOnce ? undefined : 'the backups of other stacks'
     const waits = isRequested(record)
       ? view.list('stackBackup').some((other) => other.id !== wholeSwarm && isRequested(other))
@@ -254,6 +298,8 @@ class StackBackupLoop implements LoopHandler {
     this.loop.wakeWithin('due', Math.max(1, delayMs), () => this.lookAgain())
   }
 }
+
+const isRemovalDue = (view: ReadTx): boolean => listRemovals(view).some(({ error }) => error === '') && mayDelete(view)
 
 /** The removal of backups locks the repository, which would hold up a restore. */
 function mayDelete(view: ReadTx): boolean {

@@ -18,6 +18,12 @@ export interface OpenedRepository {
   failures: unknown[]
 }
 
+/** For an incremental backup, which asks the repository nothing before it has found a change. The nodes then do. */
+export function trustLastBackup({ last }: Run): OpenedRepository {
+  const imageIds = last?.images.map(({ id }) => id) ?? []
+  return { imageIds, soundImages: new SoundImages(false), hasLostData: false, failures: [] }
+}
+
 /** Throws if the repository cannot be used. It is opened first, so that no container is frozen in vain. */
 export async function openRepository(run: Run, place: BackupPlace): Promise<OpenedRepository> {
   const { store, openCatalog } = run.deps

@@ -2,25 +2,42 @@
 import { listSome } from '#base/list-some.js'
 import type { SaveOrder, SavePart } from '#model/backups/backup-jobs.js'
 import { showSource } from '#model/backups/layer-source.js'
-import { recordStackOf } from '#model/backups/stack-backup-record.js'
+import { recordStackOf, wholeSwarm } from '#model/backups/stack-backup-record.js'
 import type { BackupProgress } from '#model/data/volume-backup.js'
+import { canAnswer } from '#model/questions/question.js'
 import { explainOlderManagers } from '../../store/releases.js'
-import { findOwnerToCheck, listOptedOut, listUnasked, type Group } from '../rules/groups.js'
+import type { ReadTx } from '../../store/store.js'
+import { findOwnerToCheck, isOnlyRead, listOptedOut, listUnasked, type Group } from '../rules/groups.js'
 import { listOptedOutOfLayers } from '../rules/replica-layers.js'
 import { stepOf, type Run } from './run.js'
 
-export function describeOrder({ deps, access, survey, isScheduled, occasion }: Run): SaveOrder {
-  const mayPatch = explainOlderManagers(deps.store.view()) === undefined
-  return { ...access, stack: recordStackOf(survey.stack), isScheduled, occasion, mayPatch }
+/** Any node may have to restore an incremental backup. */
+export function takesIncrements(tx: ReadTx): boolean {
+  const nodes = tx.list('node').filter(canAnswer)
+  return nodes.length > 0 && nodes.every(({ description }) => description?.savesIncrements)
 }
 
-export function describePart(group: Group): SavePart {
+export function describeOrder({ deps, access, survey, isScheduled, isIncremental, occasion }: Run): SaveOrder {
+  const mayPatch = explainOlderManagers(deps.store.view()) === undefined
+  return {
+    ...access,
+    stack: recordStackOf(survey.stack),
+    isScheduled,
+    occasion,
+    mayPatch,
+    ...(isIncremental && { isIncremental }),
+  }
+}
+
+export function describePart({ deps, survey }: Run, group: Group): SavePart {
+  const isFollowed = survey.stack !== wholeSwarm && !isOnlyRead(group) && takesIncrements(deps.store.view())
   const unasked = listUnasked(group)
   const owner = findOwnerToCheck(group)
   const optedOut = [...listOptedOut(group), ...listOptedOutOfLayers(group.layers ?? [])]
   const part = { sources: group.sources, optedOut, owner }
   return {
     ...part,
+    ...(isFollowed && { isFollowed }),
     ...(unasked.length > 0 && { unasked }),
     ...(group.mounts.length === 0 && !group.layers && { mayVanish: true }),
   }

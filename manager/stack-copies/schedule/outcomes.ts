@@ -19,7 +19,7 @@ export function recordRun(
 ): void {
   const present = tx.get('stackBackup', started.id)
   if (!present) return
-  const { progress: _progress, pending: _pending, ...record } = present
+  const { progress: _progress, pending: _pending, incremental, incrementalFailure, ...record } = present
   const { settings, unusable } = record.schedule
   const codes = failures.map(errorCodeOf)
   // Only a check shows that damage is gone, and only a backup that the repository is back.
@@ -35,7 +35,25 @@ export function recordRun(
     error: failures.map(messageOf).join('; ').slice(0, errorLengthMax) || (record.checkError ?? ''),
     ...(faults.length > 0 && { unusable: { repository: settings.repository, faults } }),
   })
-  tx.update('stackBackup', { ...record, schedule, served: started.requested, ...(made && { last: made }) })
+  tx.update('stackBackup', {
+    ...record,
+    schedule,
+    served: started.requested,
+    ...(made ? { last: made } : incremental && { incremental }),
+    ...(failures.length > 0 && incrementalFailure && { incrementalFailure }),
+  })
+}
+
+/** Returns how many have failed in a row. A run that has found no change writes nothing. */
+export function recordIncremental(tx: WriteTx, stack: string, { made, failures, isOvertaken }: RunOutcome): number {
+  const present = tx.get('stackBackup', stack)
+  if (!present || isOvertaken) return 0
+  const { incrementalFailure: earlier, ...record } = present
+  const count = failures.length > 0 ? (earlier?.count ?? 0) + 1 : 0
+  const error = failures.map(messageOf).join('; ').slice(0, errorLengthMax)
+  const changes = { ...(made && { incremental: made }), ...(count > 0 && { incrementalFailure: { count, error } }) }
+  if (made || earlier || count > 0) tx.update('stackBackup', { ...record, ...changes })
+  return count
 }
 
 /** Remembers the last backup of another swarm with this one's id, for the problem that says so. */
@@ -86,7 +104,9 @@ export function recordCheck(tx: WriteTx, thrown: unknown, nowMs: number): void {
 export function listKeptIds(tx: ReadTx): string[] {
   const ofVolumes = tx.list('volumeBackup').flatMap(listRecordedBackups)
   return [
-    ...tx.list('stackBackup').flatMap(({ last }) => (last ? [last.id, ...last.heldIds] : [])),
+    ...tx
+      .list('stackBackup')
+      .flatMap(({ last, incremental }) => [last, incremental].flatMap((one) => (one ? [one.id, ...one.heldIds] : []))),
     ...tx.list('stackRestore').flatMap(({ backupId, neighbourIds = [] }) => [backupId, ...neighbourIds]),
     ...ofVolumes.flatMap(({ id, secret }) => (secret === placeSecretName ? id : [])),
   ]

@@ -1,7 +1,7 @@
 import { errorCodeOf, kindOf, messageOf } from '#base/errors.js'
 import type { BackupCatalog } from '#model/backups/backup-catalog.js'
 import type { BackupRemoval } from '#model/backups/backup-removal.js'
-import { wholeSwarm } from '#model/backups/stack-backup-record.js'
+import { wholeSwarm, withoutIncremental } from '#model/backups/stack-backup-record.js'
 import type { StackDescription } from '#model/backups/stack-backup.js'
 import type { WriteTx } from '../../store/store.js'
 import { checkBackupsUnprotected, retryRemovals, updateRemovals } from '../rules/backup-removals.js'
@@ -52,7 +52,7 @@ export async function removeBackups(
 
 async function readNewest(catalog: BackupCatalog, stack: string): Promise<Remaining | undefined> {
   const { stacks, twinIds = [] } = await catalog.list()
-  const own = stacks.filter((one) => one.stack === stack && !twinIds.includes(one.id))
+  const own = stacks.filter((one) => one.stack === stack && !one.isIncremental && !twinIds.includes(one.id))
   const [newest, wholeAtMs] = [own.at(-1), own.findLast(({ isPartial }) => !isPartial)?.timeMs ?? 0]
   return newest && { ...(await catalog.readStack(newest.id)), id: newest.id, wholeAtMs }
 }
@@ -69,10 +69,9 @@ function fallBack(tx: WriteTx, { stack, backupIds, partIds }: BackupRemoval, rem
   })
   const present = tx.get('stackBackup', stack)
   if (!present?.last) return
-  const {
-    last: { wholeAtMs: _, ...last },
-    ...record
-  } = present
+  const { wholeAtMs: _, ...last } = present.last
+  const { last: _last, ...record } =
+    remaining && !backupIds.includes(present.incremental?.id ?? '') ? present : withoutIncremental(present)
   const heldIds = last.heldIds.filter((one) => !gone.has(one))
   // The newest backup of the swarm's state is never removed.
   if (stack === wholeSwarm) return tx.update('stackBackup', { ...record, last: { ...last, heldIds } })

@@ -28,9 +28,16 @@ export interface Run {
   isScheduled: boolean
   /** It is the same under a new leader, which then joins the jobs that nodes are running. */
   occasion: string
+  /** Only an incremental run goes on from another incremental one, so that no other backup rests on those. */
   last: LastStackBackup | undefined
-  /** The data that is saved anew although its schedule is not due. `usual` is that on the stack's own schedule. */
-  renews: 'all' | 'usual' | 'none'
+  /** The newest backup of any kind. It stands in for a part that cannot be saved. */
+  newest: LastStackBackup | undefined
+  isIncremental: boolean
+  /**
+   * The data that is saved anew although its schedule is not due. `usual` is that on the stack's own schedule, and `written`
+   * all but the paths that are only read.
+   */
+  renews: 'all' | 'written' | 'usual' | 'none'
   /** Whether the backup may refer to the snapshots of the last one. */
   mayRefer: boolean
   signal: AbortSignal
@@ -43,6 +50,8 @@ export interface RunOutcome {
   failures: unknown[]
   /** The stack has changed meanwhile, so the run has to start again. */
   isOvertaken?: boolean
+  /** Set if it has saved data that no increment can follow. */
+  unwatchedPauseMs?: number | undefined
 }
 
 export const stepOf = (step: string, { doneBytes = 0, totalBytes = 0 } = {}): RunProgress => ({

@@ -2,6 +2,7 @@ import { conflict, kindOf } from '#base/errors.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import {
   isRequested,
+  newestBackupOf,
   wholeSwarm,
   type RunProgress,
   type StackBackupRecord,
@@ -10,16 +11,21 @@ import { deepEqual } from '#model/schema/equality.js'
 import { listRemovals, retryRemovals } from '../rules/backup-removals.js'
 import { retentionOf } from '../rules/retention.js'
 import { backUp } from './back-up.js'
-import { listKeptIds, recordCheck, recordRun } from './outcomes.js'
+import type { IncrementalEnd } from './incremental-pace.js'
+import { trustLastBackup } from './open-repository.js'
+import { listKeptIds, recordCheck, recordIncremental, recordRun } from './outcomes.js'
 import { removeBackups } from './remove-backups.js'
 import type { Run, RunOutcome, StackBackupDeps } from './run.js'
 import { SharedOpening } from './shared-opening.js'
 import type { Survey } from './survey.js'
 
-export interface BackupJob {
+export interface StackJob {
   place: BackupPlace
   survey: Survey
   record: StackBackupRecord
+}
+
+export interface BackupJob extends StackJob {
   /** The records of all backups that are due now. */
   due: readonly StackBackupRecord[]
   /** Set if the run fails at once, because it has waited for too long. */
@@ -64,6 +70,33 @@ export class Runner {
       recordRun(tx, job.record, outcome, { startedMs, endedMs: clock.nowMs() })
     })
     return true
+  }
+
+  async backUpChanges(job: StackJob, signal: AbortSignal): Promise<IncrementalEnd> {
+    const { store, clock, log } = this.deps
+    const { stack } = job.survey
+    const startedMs = clock.monotonicMs()
+    const whole = this.prepareRun(job, signal)
+    const run: Run = {
+      ...whole,
+      occasion: `${whole.occasion} ${whole.newest?.id}`,
+      last: whole.newest,
+      isScheduled: true,
+      isIncremental: true,
+      renews: 'written',
+      report: () => undefined,
+    }
+    const outcome = await backUp(run, job.place, trustLastBackup(run)).catch(
+      (thrown: unknown): RunOutcome => ({ failures: [thrown] }),
+    )
+    signal.throwIfAborted()
+    for (const err of outcome.failures) log.warn('the incremental backup of a stack has failed', { stack, err })
+    const failures = await store.update((tx) => {
+      signal.throwIfAborted()
+      return recordIncremental(tx, stack, outcome)
+    })
+    const { isOvertaken = false, unwatchedPauseMs } = outcome
+    return { startedMs, endedMs: clock.monotonicMs(), failures, isOvertaken, unwatchedPauseMs }
   }
 
   async check(place: BackupPlace, signal: AbortSignal): Promise<void> {
@@ -112,7 +145,7 @@ export class Runner {
     return backUp(run, job.place, await this.opening.open(run, job))
   }
 
-  private prepareRun({ place, survey, record }: BackupJob, signal: AbortSignal): Run {
+  private prepareRun({ place, survey, record }: StackJob, signal: AbortSignal): Run {
     const { deps } = this
     const { last, schedule } = record
     const wantsAll = isRequested(record) && !record.isStateOnly
@@ -124,6 +157,8 @@ export class Runner {
       survey,
       occasion: `${survey.fingerprint} ${record.requested} ${schedule.endedMs}`,
       last,
+      newest: newestBackupOf(record),
+      isIncremental: false,
       mayRefer: last !== undefined,
       signal,
       access: { repository: place.repository, credentials: place.credentials },

@@ -35,7 +35,7 @@ export interface GroupResult {
   /** Set for a group of layers. */
   ofLayers?: SavedLayers
   /** Set if the node has made a snapshot in this run. */
-  fresh?: { pauseMs: number; heldIds: string[] }
+  fresh?: { pauseMs: number; heldIds: string[]; isWatched: boolean }
   /** Why it is not from the moment of the other groups that were due. It completes "because ...". */
   apartBecause?: string
   failure?: unknown
@@ -48,22 +48,21 @@ const heldIdsMax = 100
 const skippedPartsMax = 50
 const pathLengthMax = 1_000
 
+/** All data but the replicas' own files. */
+export function listGroups({ survey: { included, schedule } }: Run, unmounted: readonly UnmountedGroup[]): Group[] {
+  return [...groupData(included, schedule), ...unmounted.map((one): Group => ({ ...one, schedule, mounts: [] }))]
+}
+
 /** Saves the groups that are due. A failure does not keep the other groups from their snapshots. */
 export async function saveData(
   run: Run,
   isOvertaken: () => boolean,
   unmounted: readonly UnmountedGroup[] = [],
 ): Promise<GroupResult[]> {
-  const { included, schedule } = run.survey
-  const groups = [
-    ...groupData(included, schedule),
-    ...unmounted.map((one): Group => ({ ...one, schedule, mounts: [] })),
-  ]
+  const { schedule } = run.survey
+  const groups = listGroups(run, unmounted)
   const usual = groups.filter((group) => group.schedule === schedule && sharesMoment(run, group))
-  const { due: layers, ...earlier } = planLayers(
-    run,
-    ['all', 'usual'].includes(run.renews) || listDue(run, usual).length > 0,
-  )
+  const { due: layers, ...earlier } = planLayers(run, run.renews !== 'none' || listDue(run, usual).length > 0)
   const sets = listLayerSets(run, groups, layers)
   const layerGroups = sets.flat().filter((group) => group.layers)
   const results = new Map<Group, GroupResult[]>()
@@ -136,7 +135,7 @@ async function tryGroup(run: Run, group: Group, made?: MadeGroup): Promise<Group
     return await recordGroup(run, group, made ?? (await saveAlone(run, group)))
   } catch (thrown) {
     run.signal.throwIfAborted()
-    const earlier = referToEarlier(run, group)
+    const earlier = referToEarlier({ ...run, last: run.newest }, group)
     if (group.layers) return { ...earlier, failure: explainFailure(group, thrown) }
     const saved = earlier.saved.map((one): SavedGroup => (one.role ? { ...one, role: 'away' } : one))
     const isSkipped = (one: IncludedData): boolean =>
@@ -175,10 +174,12 @@ async function saveSoundPaths(run: Run, group: Group): Promise<GroupResult[] | u
 
 function isCurrent({ last, renews, survey, deps }: Run, group: Group): boolean {
   if (!last || renews === 'all' || (renews === 'usual' && group.schedule === survey.schedule)) return false
+  if (renews === 'written' && !isOnlyRead(group)) return false
   // A node whose clock is ahead must not put its backups off.
   const endedMs = deps.store.view().get('stackBackup', survey.stack)?.schedule.endedMs ?? 0
   return listEarlier(last, group).every(({ saved, isSkipped }) => {
     const isSettled = saved ? saved.nodeId === group.nodeId : isSkipped
+    if (renews === 'written') return isSettled
     return isSettled && deps.clock.nowMs() < nextTimeMs(group, Math.min((saved ?? last).timeMs, endedMs))
   })
 }
@@ -223,7 +224,7 @@ async function saveAlone(run: Run, group: Group): Promise<MadeGroup> {
   const obstacle = findObstacle(view, group)
   if (obstacle) throw obstacle
   reportSaving(run, [group], {})
-  const order = { ...describeOrder(run), ...describePart(group) }
+  const order = { ...describeOrder(run), ...describePart(run, group) }
   const role = findRole(view, group)
   const result = await runOnNode(run, group.nodeId, 'save', order, (progress) => reportSaving(run, [group], progress))
   return { result, role }
@@ -231,7 +232,8 @@ async function saveAlone(run: Run, group: Group): Promise<MadeGroup> {
 
 async function recordGroup(run: Run, group: Group, { result, role }: MadeGroup): Promise<GroupResult> {
   const { nodeId, nodeName, creators } = group
-  const { backup } = result
+  const { backup, pauseMs, inChain } = result
+  const isWatched = inChain !== undefined
   if (group.layers) {
     const ofLayers = readLayers(group, result, backup?.ID.slice(0, idLengthMax) ?? '')
     return {
@@ -239,7 +241,7 @@ async function recordGroup(run: Run, group: Group, { result, role }: MadeGroup):
       saved: [],
       skipped: [],
       ofLayers,
-      ...(backup && { fresh: { pauseMs: result.pauseMs, heldIds: [] } }),
+      ...(backup && { fresh: { pauseMs, heldIds: [], isWatched } }),
     }
   }
   const { saved, skipped } = readSources(run, group, result)
@@ -247,9 +249,10 @@ async function recordGroup(run: Run, group: Group, { result, role }: MadeGroup):
   const snapshot = { snapshotId: backup.ID.slice(0, idLengthMax), timeMs: Date.parse(backup.Time) || run.startedMs }
   const users = { users: listUsers(group), ...(role && { role }), ...(creators && { creators }) }
   const part = { ...snapshot, nodeId, nodeName, sources: saved, ...users }
-  await recordVolumes(run, part, backup, result.pauseMs)
+  // The commands for single volumes read no increments.
+  if (inChain !== 'increment') await recordVolumes(run, part, backup, pauseMs)
   const heldIds = result.heldIds.slice(0, heldIdsMax).map((id) => id.slice(0, idLengthMax))
-  return { group, saved: [part], skipped, fresh: { pauseMs: result.pauseMs, heldIds } }
+  return { group, saved: [part], skipped, fresh: { pauseMs, heldIds, isWatched } }
 }
 
 /** Takes only what was ordered, because a restore writes to these names and paths. Throws if data is missing. */

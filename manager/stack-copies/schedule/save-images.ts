@@ -89,6 +89,7 @@ function isStored({ last }: Run, storedIds: readonly string[], { id, digest }: S
 }
 
 function renewsImages({ renews, last, survey, deps }: Run): boolean {
+  if (renews === 'written') return false
   return renews !== 'none' || !last || deps.clock.nowMs() >= nextTimeMs(survey, last.timeMs)
 }
 

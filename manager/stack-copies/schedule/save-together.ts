@@ -75,7 +75,7 @@ export async function saveTogether(run: Run, groups: readonly Group[]): Promise<
 function planJobs(run: Run, groups: readonly Group[]): NodeJob[] {
   const byNode = groupBy(groups, ({ nodeId }) => nodeId)
   return [...byNode].map(([nodeId, ofNode]) => {
-    const order = { ...describeOrder(run), parts: ofNode.map(describePart) }
+    const order = { ...describeOrder(run), parts: ofNode.map((group) => describePart(run, group)) }
     // A new leader sends the same order, and so joins the job.
     const momentId = createHash('sha256')
       .update(JSON.stringify([order.stack, order.occasion, order.parts]))

@@ -1,4 +1,5 @@
 import { placeSecretName } from '#model/backups/backup-place.js'
+import { newestBackupOf } from '#model/backups/stack-backup-record.js'
 import type { BackupRecord, LastBackup, ScheduleState } from '#model/data/backup-record.js'
 import { cleanPath } from '#model/data/task-data.js'
 import type { ServiceData } from './service-data.js'
@@ -24,7 +25,7 @@ export function listSavedWithStacks(tx: ReadTx): SavedWithStack[] {
     if (!row?.last?.data.length) return []
     const { schedule } = row
     return listStackData(tx, stack, services).included.flatMap((data): SavedWithStack[] => {
-      const group = findSavedGroup(row.last, data)
+      const group = findSavedGroup(newestBackupOf(row), data)
       if (!group) return []
       const { source, service, mount, nodeId } = data
       const last = toLastBackup(group, schedule)

@@ -15,6 +15,8 @@ export interface ListedBackup {
   Revision: number
   Bytes: number
   Scheduled: boolean
+  /** Set for one of those that are made every five minutes. */
+  Incremental?: boolean
   /** Set if a part could not be saved, so that the backup has older data of it, or none. */
   Partial?: boolean
   /** What a partial backup lacks. */
@@ -140,6 +142,7 @@ function toListedBackup({
   revision,
   bytes,
   isScheduled,
+  isIncremental,
   isPartial,
   gaps,
 }: Omit<StackBackup, 'clusterId'>): ListedBackup {
@@ -150,6 +153,7 @@ function toListedBackup({
     Revision: revision,
     Bytes: bytes,
     Scheduled: isScheduled,
+    ...(isIncremental && { Incremental: true }),
     ...(isPartial && { Partial: true, Lacks: describeGaps({ gaps }) }),
   }
 }

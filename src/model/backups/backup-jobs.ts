@@ -60,6 +60,8 @@ export interface SaveOrder extends RepositoryAccess {
   mayPatch?: boolean | undefined
   /** Set if sources that have nothing to do with each other share a backup: the names of those that belong together. */
   units?: string[][] | undefined
+  /** Set if a part may get an increment in place of a whole backup. No snapshot is deleted for the room of such an order. */
+  isIncremental?: boolean | undefined
 }
 
 /** The sources that become one backup in the repository. */
@@ -68,6 +70,8 @@ export interface SavePart extends SourceSelection {
   unasked?: string[] | undefined
   /** Set for volumes that come and go without the managers. One that is gone is skipped as `unused`. */
   mayVanish?: boolean | undefined
+  /** Set if increments will follow, so that the node goes on watching the sources. */
+  isFollowed?: boolean | undefined
 }
 
 export interface SavedPart {
@@ -78,6 +82,11 @@ export interface SavedPart {
   pauseMs: number
   /** The snapshots that must not expire, because a volume has lost their data since. */
   heldIds: string[]
+  /**
+   * Absent if no increment can follow, because the kernel does not watch the sources. An `increment` without changes has
+   * the id of the link before it.
+   */
+  inChain?: 'base' | 'increment' | undefined
 }
 
 export interface BackupJobs {
@@ -93,6 +102,11 @@ export interface BackupJobs {
   saveTogether: {
     order: SaveOrder & { parts: SavePart[]; momentId?: string | undefined }
     result: { parts: { saved?: SavedPart | undefined }[]; freezeId: string }
+  }
+  /** Whether any part differs from all of these snapshots. It freezes nothing, asks no repository, and says yes in doubt. */
+  compareSaved: {
+    order: { repository: string; stack: string; parts: SavePart[]; savedIds: string[] }
+    result: { hasChanged: boolean }
   }
   /** Ends once the writers are frozen, or at once if the backup does not wait for that. Otherwise as `freezeKeep`. */
   freezeSave: { order: { momentId: string }; result: { isFrozen: boolean } }

@@ -14,7 +14,7 @@ export interface CatalogRecord extends StackBackup {
 const listIds = (images: readonly SavedImage[]): string[] => [...new Set(images.map(({ id }) => id))]
 
 export function summarizeStack(description: StackDescription): Omit<CatalogRecord, 'id'> {
-  const { stack, clusterId, timeMs, revision, bytes, isScheduled, isPartial, gaps, images } = description
+  const { stack, clusterId, timeMs, revision, bytes, isScheduled, isIncremental, isPartial, gaps, images } = description
   const snapshotIds = [
     ...listAllGroups(description).map(({ snapshotId }) => snapshotId),
     ...listLayerSnapshotIds(description),
@@ -28,6 +28,7 @@ export function summarizeStack(description: StackDescription): Omit<CatalogRecor
     revision,
     bytes,
     isScheduled,
+    ...(isIncremental && { isIncremental }),
     ...(isPartial && { isPartial }),
     ...(gaps && { gaps }),
     ...needs,
@@ -52,6 +53,7 @@ export function toStackBackup({
   revision,
   bytes,
   isScheduled,
+  isIncremental,
   isPartial,
   gaps,
   recoveredAtMs,
@@ -64,6 +66,7 @@ export function toStackBackup({
     revision,
     bytes,
     isScheduled,
+    ...(isIncremental && { isIncremental }),
     ...(isPartial && { isPartial }),
     ...(gaps && { gaps }),
     ...(recoveredAtMs !== undefined && { recoveredAtMs }),

@@ -24,6 +24,9 @@ export const hourlySnapshotRules: RetentionRule[] = [
   { periodOf: dayOf, periods: 7, keptInEach: 1 },
 ]
 
+/** Counted from the stack's newest backup. */
+export const incrementalKeptForMs = 2 * dayMs
+
 /** Three days always cover the last 48 hours. */
 const toBackupRules = ({ daily, weekly, monthly, yearly }: KeptCounts): RetentionRule[] => [
   { periodOf: dayOf, periods: 3, keptInEach: Infinity },
@@ -60,9 +63,11 @@ export function listExpired<Stored extends CatalogRecord>(
   const counted = records.filter(({ timeMs }) => timeMs <= nowMs).sort((a, b) => b.timeMs - a.timeMs)
   const kept = new Set(keptIds)
   for (const series of groupBy(counted, ({ kind, stack }) => `${kind} ${stack}`).values()) {
-    const [scheduled, manual] = [series.filter((one) => one.isScheduled), series.filter((one) => !one.isScheduled)]
-    for (const { id } of [...listKept(scheduled, toBackupRules(retention)), ...manual.slice(0, retention.manual)])
-      kept.add(id)
+    const scheduled = series.filter((one) => one.isScheduled && !one.isIncremental)
+    const manual = series.filter((one) => !one.isScheduled).slice(0, retention.manual)
+    const sinceMs = (series[0]?.timeMs ?? 0) - incrementalKeptForMs
+    const incremental = series.filter((one) => one.isIncremental && one.timeMs >= sinceMs)
+    for (const { id } of [...listKept(scheduled, toBackupRules(retention)), ...manual, ...incremental]) kept.add(id)
   }
   return counted.filter(({ id, snapshotIds }) => ![id, ...snapshotIds].some((one) => kept.has(one)))
 }

@@ -8,6 +8,9 @@ import type { Authored } from './twin-swarms.js'
 /** Stands for the swarm's state and the services outside stacks, wherever a stack is named. No stack has this name. */
 export const wholeSwarm = '.swarm'
 
+/** How often a stack's changes go to the repository. */
+export const incrementalEveryMs = 5 * 60_000
+
 export const titleOf = (stack: string): string => (stack === wholeSwarm ? 'the swarm' : stack)
 
 /** The repository has the backups of the swarm's state under an empty name. */
@@ -20,8 +23,12 @@ export interface StackBackupRecord {
   meta: Meta
   /** Its schedule lists those of the stack and of its mounts, with `;` between them. */
   schedule: ScheduleState
-  /** The last backup in the present repository. */
+  /** The last backup in the present repository, apart from incremental ones. */
   last?: LastStackBackup
+  /** The last incremental backup, if it is newer than that. */
+  incremental?: LastStackBackup
+  /** How many incremental backups have failed in a row, and why the last has. */
+  incrementalFailure?: { count: number; error: string }
   /** Counts the requests of users. A run serves those that came before its start. */
   requested: number
   served: number
@@ -45,6 +52,14 @@ export interface StackBackupRecord {
   isExpiryRefused?: boolean
   /** Those that users have asked for, until they have succeeded. */
   removals?: { list: BackupRemoval[] }
+}
+
+export const newestBackupOf = (record: StackBackupRecord | undefined): LastStackBackup | undefined =>
+  record?.incremental ?? record?.last
+
+export function withoutIncremental(record: StackBackupRecord): StackBackupRecord {
+  const { incremental: _backup, incrementalFailure: _failure, ...rest } = record
+  return rest
 }
 
 export function isRequested({ requested, served }: Pick<StackBackupRecord, 'requested' | 'served'>): boolean {

@@ -19,6 +19,8 @@ export interface StackBackup extends Authored {
   /** The size of the files of its data. */
   bytes: number
   isScheduled: boolean
+  /** Set for one of those that are made every five minutes. */
+  isIncremental?: boolean
   /** Set if a part could not be saved, so that the backup has older data of it, or none. */
   isPartial?: boolean
   /** The first of those parts. Set together with `isPartial`. */

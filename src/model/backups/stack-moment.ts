@@ -21,6 +21,7 @@ export interface StackMoment {
   timeMs: number
   /** As `before revision 12` or `hourly`. */
   reason: string
+  isIncremental?: boolean
   /** The revision whose code it has. It is 0 if that is unknown. */
   revision: number
   /** The names of its nodes, or `repository`. */
@@ -64,6 +65,8 @@ export interface StackMomentJson {
   Error: string
   Time: string
   Reason: string
+  /** Set for a backup of those that are made every five minutes. */
+  Incremental?: boolean
   /** The revision whose code it has, or 0. */
   Revision: number
   Places: string[]
@@ -83,8 +86,13 @@ export interface MomentListJson {
 
 export const removalMomentId = 'removal'
 export const removalReason = 'when the stack was removed'
-export const describeBackupReason = (isScheduled: boolean): string =>
-  isScheduled ? 'scheduled backup' : 'backup on request'
+export const describeBackupReason = ({
+  isScheduled,
+  isIncremental,
+}: {
+  isScheduled: boolean
+  isIncremental?: boolean | undefined
+}): string => (isIncremental ? 'incremental backup' : isScheduled ? 'scheduled backup' : 'backup on request')
 export const momentIdBefore = (revision: number): string => `before-${revision}`
 
 /** Undefined unless the id is one of `momentIdBefore`. */
@@ -119,6 +127,7 @@ export function encodeMoment(moment: StackMoment): StackMomentJson {
     Error: moment.error,
     Time: new Date(moment.timeMs).toISOString(),
     Reason: moment.reason,
+    ...(moment.isIncremental && { Incremental: true }),
     Revision: moment.revision,
     Places: moment.places,
     Bytes: moment.bytes,

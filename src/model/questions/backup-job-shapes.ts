@@ -88,14 +88,16 @@ const saveOrder = {
   occasion: maybe(text),
   mayPatch: maybe(flag),
   units: maybe(listOf(listOf(text))),
+  isIncremental: maybe(flag),
 }
-const savePart = { ...selection, unasked: maybe(listOf(text)), mayVanish: maybe(flag) }
+const savePart = { ...selection, unasked: maybe(listOf(text)), mayVanish: maybe(flag), isFollowed: maybe(flag) }
 const savedPart = complete<SavedPart>({
   backup: maybe(volumeBackup),
   sources: savedSources,
   skipped,
   pauseMs: fraction,
   heldIds: listOf(text),
+  inChain: maybe(oneOf('base', 'increment')),
 })
 
 export const backupJobShapes: {
@@ -113,6 +115,15 @@ export const backupJobShapes: {
       parts: listOf(complete<ResultOf<'saveTogether'>['parts'][number]>({ saved: maybe(savedPart) })),
       freezeId: text,
     }),
+  },
+  compareSaved: {
+    order: complete<OrderOf<'compareSaved'>>({
+      repository: text,
+      stack: text,
+      parts: listOf(complete<SavePart>(savePart)),
+      savedIds: listOf(text),
+    }),
+    result: complete<ResultOf<'compareSaved'>>({ hasChanged: flag }),
   },
   freezeSave: {
     order: complete<OrderOf<'freezeSave'>>({ momentId: text }),

@@ -9195,6 +9195,12 @@ export namespace skep {
             /** StackBackupRecord loose. */
             loose?: (skep.v1.LooseBackup.$Properties|null);
 
+            /** StackBackupRecord incremental. */
+            incremental?: (skep.v1.LastStackBackup.$Properties|null);
+
+            /** StackBackupRecord incrementalFailure. */
+            incrementalFailure?: (skep.v1.IncrementalFailure.$Properties|null);
+
             /**
              * Creates a new StackBackupRecord instance using the specified properties.
              * @param [properties] Properties to set
@@ -9272,12 +9278,89 @@ export namespace skep {
                 /** StackBackupRecord loose */
                 loose?: (skep.v1.LooseBackup.$Properties|null);
 
+                /** StackBackupRecord incremental */
+                incremental?: (skep.v1.LastStackBackup.$Properties|null);
+
+                /** StackBackupRecord incrementalFailure */
+                incrementalFailure?: (skep.v1.IncrementalFailure.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StackBackupRecord. */
             type $Shape = skep.v1.StackBackupRecord.$Properties;
+        }
+
+        /**
+         * Properties of an IncrementalFailure.
+         * @deprecated Use skep.v1.IncrementalFailure.$Properties instead.
+         */
+        interface IIncrementalFailure extends skep.v1.IncrementalFailure.$Properties {
+        }
+
+        /** Represents an IncrementalFailure. */
+        class IncrementalFailure {
+
+            /**
+             * Constructs a new IncrementalFailure.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.IncrementalFailure.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IncrementalFailure count. */
+            count: number;
+
+            /** IncrementalFailure error. */
+            error: string;
+
+            /**
+             * Creates a new IncrementalFailure instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IncrementalFailure instance
+             */
+            static create(properties: skep.v1.IncrementalFailure.$Shape): skep.v1.IncrementalFailure & skep.v1.IncrementalFailure.$Shape;
+            static create(properties?: skep.v1.IncrementalFailure.$Properties): skep.v1.IncrementalFailure;
+
+            /**
+             * Encodes the specified IncrementalFailure message. Does not implicitly {@link skep.v1.IncrementalFailure.verify|verify} messages.
+             * @param message IncrementalFailure message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.IncrementalFailure.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IncrementalFailure message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.IncrementalFailure & skep.v1.IncrementalFailure.$Shape} IncrementalFailure
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IncrementalFailure & skep.v1.IncrementalFailure.$Shape;
+        }
+
+        namespace IncrementalFailure {
+
+            /** Properties of an IncrementalFailure. */
+            interface $Properties {
+
+                /** IncrementalFailure count */
+                count?: (number|null);
+
+                /** IncrementalFailure error */
+                error?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IncrementalFailure. */
+            type $Shape = skep.v1.IncrementalFailure.$Properties;
         }
 
         /**
@@ -16893,6 +16976,9 @@ export namespace skep {
             /** StackMoment expiresAtMs. */
             expiresAtMs: number;
 
+            /** StackMoment isIncremental. */
+            isIncremental?: (boolean|null);
+
             /**
              * Creates a new StackMoment instance using the specified properties.
              * @param [properties] Properties to set
@@ -16960,6 +17046,9 @@ export namespace skep {
 
                 /** StackMoment expiresAtMs */
                 expiresAtMs?: (number|null);
+
+                /** StackMoment isIncremental */
+                isIncremental?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -20589,6 +20678,9 @@ export namespace skep {
             /** NodeDescription copiesLayers. */
             copiesLayers?: (boolean|null);
 
+            /** NodeDescription savesIncrements. */
+            savesIncrements?: (boolean|null);
+
             /** NodeDescription csi. */
             csi?: (skep.v1.CsiDrivers.$Properties|null);
 
@@ -20716,6 +20808,9 @@ export namespace skep {
 
                 /** NodeDescription copiesLayers */
                 copiesLayers?: (boolean|null);
+
+                /** NodeDescription savesIncrements */
+                savesIncrements?: (boolean|null);
 
                 /** NodeDescription csi */
                 csi?: (skep.v1.CsiDrivers.$Properties|null);

@@ -13967,6 +13967,8 @@ export const skep = $root.skep = (() => {
             StackBackupRecord.prototype.removals = null;
             StackBackupRecord.prototype.twin = null;
             StackBackupRecord.prototype.loose = null;
+            StackBackupRecord.prototype.incremental = null;
+            StackBackupRecord.prototype.incrementalFailure = null;
 
             let $oneOfFields;
 
@@ -14035,6 +14037,10 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.TwinBackup.encode(message.twin, writer.uint32(162).fork(), _depth + 1).ldelim();
                 if (message.loose != null)
                     $root.skep.v1.LooseBackup.encode(message.loose, writer.uint32(322).fork(), _depth + 1).ldelim();
+                if (message.incremental != null)
+                    $root.skep.v1.LastStackBackup.encode(message.incremental, writer.uint32(1362).fork(), _depth + 1).ldelim();
+                if (message.incrementalFailure != null)
+                    $root.skep.v1.IncrementalFailure.encode(message.incrementalFailure, writer.uint32(1370).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14171,6 +14177,18 @@ export const skep = $root.skep = (() => {
                             message.loose = $root.skep.v1.LooseBackup.decode(reader, reader.size(), $undefined, _depth + 1, message.loose);
                             continue;
                         }
+                    case 170: {
+                            if (wireType !== 2)
+                                break;
+                            message.incremental = $root.skep.v1.LastStackBackup.decode(reader, reader.size(), $undefined, _depth + 1, message.incremental);
+                            continue;
+                        }
+                    case 171: {
+                            if (wireType !== 2)
+                                break;
+                            message.incrementalFailure = $root.skep.v1.IncrementalFailure.decode(reader, reader.size(), $undefined, _depth + 1, message.incrementalFailure);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -14189,6 +14207,104 @@ export const skep = $root.skep = (() => {
             };
 
             return StackBackupRecord;
+        })();
+
+        v1.IncrementalFailure = (function() {
+
+            const IncrementalFailure = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            IncrementalFailure.prototype.count = 0;
+            IncrementalFailure.prototype.error = "";
+
+            IncrementalFailure.create = function(properties) {
+                return new IncrementalFailure(properties);
+            };
+
+            IncrementalFailure.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.count != null && message.count !== 0)
+                    writer.uint32(8).uint32(message.count);
+                if (message.error != null && message.error !== "")
+                    writer.uint32(18).string(message.error);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            IncrementalFailure.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.IncrementalFailure();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.count = value;
+                            else
+                                delete message.count;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.error = value;
+                            else
+                                delete message.error;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return IncrementalFailure;
         })();
 
         v1.LooseBackup = (function() {
@@ -26154,6 +26270,15 @@ export const skep = $root.skep = (() => {
             StackMoment.prototype.data = $util.emptyArray;
             StackMoment.prototype.lacks = $util.emptyArray;
             StackMoment.prototype.expiresAtMs = 0;
+            StackMoment.prototype.isIncremental = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StackMoment.prototype, "_isIncremental", {
+                get: $util.oneOfGetter($oneOfFields = ["isIncremental"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             StackMoment.create = function(properties) {
                 return new StackMoment(properties);
@@ -26193,6 +26318,8 @@ export const skep = $root.skep = (() => {
                         writer.uint32(90).string(message.lacks[i]);
                 if (message.expiresAtMs != null && !$Object.is(message.expiresAtMs, 0))
                     writer.uint32(97).double(message.expiresAtMs);
+                if (message.isIncremental != null)
+                    writer.uint32(1360).bool(message.isIncremental);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -26329,6 +26456,13 @@ export const skep = $root.skep = (() => {
                                 message.expiresAtMs = value;
                             else
                                 delete message.expiresAtMs;
+                            continue;
+                        }
+                    case 170: {
+                            if (wireType !== 0)
+                                break;
+                            message.isIncremental = reader.bool();
+                            message._isIncremental = "isIncremental";
                             continue;
                         }
                     }
@@ -31821,6 +31955,7 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.changeovers = null;
             NodeDescription.prototype.containerFieldMax = null;
             NodeDescription.prototype.copiesLayers = null;
+            NodeDescription.prototype.savesIncrements = null;
             NodeDescription.prototype.csi = null;
             NodeDescription.prototype.spaceProblem = null;
             NodeDescription.prototype.diskProblem = null;
@@ -31866,6 +32001,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NodeDescription.prototype, "_copiesLayers", {
                 get: $util.oneOfGetter($oneOfFields = ["copiesLayers"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NodeDescription.prototype, "_savesIncrements", {
+                get: $util.oneOfGetter($oneOfFields = ["savesIncrements"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -31988,6 +32129,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Changeovers.encode(message.changeovers, writer.uint32(1202).fork(), _depth + 1).ldelim();
                 if (message.dropped != null)
                     $root.skep.v1.ReportedMoments.encode(message.dropped, writer.uint32(1282).fork(), _depth + 1).ldelim();
+                if (message.savesIncrements != null)
+                    writer.uint32(1360).bool(message.savesIncrements);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -32164,6 +32307,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.copiesLayers = reader.bool();
                             message._copiesLayers = "copiesLayers";
+                            continue;
+                        }
+                    case 170: {
+                            if (wireType !== 0)
+                                break;
+                            message.savesIncrements = reader.bool();
+                            message._savesIncrements = "savesIncrements";
                             continue;
                         }
                     case 32: {

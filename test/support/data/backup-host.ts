@@ -46,7 +46,7 @@ export class BackupHost {
 
   constructor(
     readonly folder: string,
-    private readonly identity: BackupIdentity,
+    readonly identity: BackupIdentity,
     readonly environment: NodeJS.ProcessEnv,
   ) {}
 

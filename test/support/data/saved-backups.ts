@@ -73,8 +73,8 @@ export class SavedBackups {
   /** Returns the directory that has the sources. */
   async restore(snapshotId: string): Promise<string> {
     const [repository, target] = [await this.open(), this.emptyFolder('restored')]
-    const { volumes } = await readManifestOf(repository, snapshotId)
-    await downloadSnapshot({ repository, snapshotId, volumes }, target, 'live', call)
+    const { volumes, chain } = await readManifestOf(repository, snapshotId)
+    await downloadSnapshot({ repository, snapshotId, volumes, chain }, target, 'live', call)
     return target
   }
 

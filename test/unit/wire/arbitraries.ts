@@ -547,6 +547,7 @@ export const anyNode = record<Node>(
         }),
         containerFieldMax: small,
         copiesLayers: fc.boolean(),
+        savesIncrements: fc.boolean(),
         csi: record<NonNullable<NonNullable<Node['description']>['csi']>>({
           drivers: list(
             record<CsiDriver>({ name: text, controller: flag, nodeId: text, volumesMax: count, segments: labels }),
@@ -555,6 +556,7 @@ export const anyNode = record<Node>(
       },
       'containerFieldMax',
       'copiesLayers',
+      'savesIncrements',
       'copied',
       'copySettings',
       'dropped',

@@ -2,8 +2,9 @@ import { internal } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import type { UnrecordedData } from '#model/backups/backup-catalog.js'
 import type { CatalogRecord } from '#model/backups/catalog-record.js'
+import { toIncrementId } from '#model/backups/increment-id.js'
 import type { ResticRepository } from '../repository.js'
-import { manifestTag } from '../snapshots.js'
+import { incrementTag, manifestTag } from '../snapshots.js'
 import { decodeSummary } from './record-format.js'
 
 /** Its value is the record's id. */
@@ -36,6 +37,7 @@ export interface TaggedSnapshot {
   sourceNames?: string[]
 }
 
+/** Its `snapshotIds` also have all that its increments rest on. */
 export interface StoredRecord extends CatalogRecord {
   snapshotId: string
 }
@@ -43,7 +45,7 @@ export interface StoredRecord extends CatalogRecord {
 /** The snapshots of one job of a node: data with its manifest, or images with the snapshot that marks them as whole. */
 export interface StoredRun {
   contents: TaggedSnapshot[]
-  /** Empty unless the job has succeeded. */
+  /** Empty unless the job has succeeded. An increment is its own mark. */
   marks: TaggedSnapshot[]
 }
 
@@ -102,10 +104,17 @@ function decodeSnapshot({ id, time, tags = [] }: ListedSnapshot): TaggedSnapshot
 
 export function takeInventory(snapshots: readonly TaggedSnapshot[], key: Uint8Array): Inventory {
   const inventory: Inventory = { records: [], unreadable: [], runs: listRuns(snapshots) }
+  const earlierIds = new Map(snapshots.map((snapshot) => [partIdOf(snapshot), snapshot.tags.get(incrementTag)]))
+  const addChains = (ids: readonly string[]): string[] => {
+    // A set also visits what is added meanwhile.
+    const all = new Set(ids)
+    for (const id of all) all.add(earlierIds.get(id) ?? id)
+    return [...all]
+  }
   for (const snapshot of snapshots.filter(({ tags }) => tags.has(recordTag))) {
     const record = decodeSummary(key, snapshot.tags)
     if (record && record.id === snapshot.tags.get(recordTag))
-      inventory.records.push({ ...record, snapshotId: snapshot.id })
+      inventory.records.push({ ...record, snapshotIds: addChains(record.snapshotIds), snapshotId: snapshot.id })
     else inventory.unreadable.push(snapshot)
   }
   return inventory
@@ -119,7 +128,7 @@ export function listRuns(snapshots: readonly TaggedSnapshot[]): StoredRun[] {
   const isMark = ({ tags }: TaggedSnapshot): boolean => tags.has(manifestTag) || tags.has(imagesDoneTag)
   return [...groupBy(own, ({ tags }) => tags.get('run')).values()].map((run) => ({
     contents: run.filter((snapshot) => !isMark(snapshot)),
-    marks: run.filter(isMark),
+    marks: run.filter((snapshot) => isMark(snapshot) || snapshot.tags.has(incrementTag)),
   }))
 }
 
@@ -142,7 +151,7 @@ export function listUnrecordedData({ records, runs }: Inventory): UnrecordedData
 
 /** Records name an image by its own id, and data by the id of its snapshot. */
 export function partIdOf({ id, tags }: TaggedSnapshot): string {
-  return tags.get(imageTag) ?? id
+  return tags.get(imageTag) ?? (tags.has(incrementTag) ? toIncrementId(id) : id)
 }
 
 export function listNeededParts({ snapshotIds, imageIds }: Omit<CatalogRecord, 'id'>): string[] {

@@ -24,6 +24,7 @@ import {
   toStackBackup,
   type CatalogRecord,
 } from '#model/backups/catalog-record.js'
+import { isIncrementId } from '#model/backups/increment-id.js'
 import type { Retention } from '#model/backups/retention-setting.js'
 import type { SavedImage, StackBackup, StackDescription } from '#model/backups/stack-backup.js'
 import { isOfTwin } from '#model/backups/twin-swarms.js'
@@ -140,9 +141,12 @@ class ResticCatalog implements BackupCatalog {
     const inventory = await this.readInventory()
     const { records, unreadable, runs } = inventory
     const unrecorded = listUnrecordedData(inventory)
+    const parts = listWholeParts(runs)
+    const present = new Set(parts.map(partIdOf))
     const listing = toListing(
-      records,
-      listWholeParts(runs).flatMap(({ tags }) => tags.get(imageTag) ?? []),
+      // The moment before a gap takes the place of those behind it.
+      records.filter((record) => !record.isIncremental || listNeededParts(record).every((id) => present.has(id))),
+      parts.flatMap(({ tags }) => tags.get(imageTag) ?? []),
       this.place.recoveredAtMs,
     )
     return {
@@ -290,7 +294,9 @@ class ResticCatalog implements BackupCatalog {
 
   private async checkHasParts(record: CatalogRecord): Promise<void> {
     // The swarm's state is worth having even if a service outside the stacks has lost an earlier backup.
-    const needed = record.kind === 'swarm' ? record.imageIds : listNeededParts(record)
+    const all = record.kind === 'swarm' ? record.imageIds : listNeededParts(record)
+    // The node has just seen the whole chain of an increment.
+    const needed = all.filter((id) => !isIncrementId(id))
     if (needed.length === 0) return
     if (await this.knownParts.get(this.placeId)?.arePresent(await this.prepare(), needed)) return
     const present = new Set(listWholeParts((await this.readInventory()).runs).map(partIdOf))
@@ -357,7 +363,8 @@ function alteredError(id: string): Error {
   )
 }
 
-async function forgetSnapshots(repository: ResticRepository, ids: readonly string[]): Promise<void> {
+async function forgetSnapshots(repository: ResticRepository, given: readonly string[]): Promise<void> {
+  const ids = [...new Set(given)]
   for (let at = 0; at < ids.length; at += idsPerCommandMax)
     await repository.runDeleting('forget old backups', ['forget', ...ids.slice(at, at + idsPerCommandMax)])
 }

@@ -6,7 +6,7 @@ import { borrowRoom, type Loan } from '../borrowed-room.js'
 import { waitForFreedRoom } from '../kept/freed-room.js'
 import type { LiveReading } from '../patch/live-reading.js'
 import { LiveSource, NotLiveError } from '../patch/live-source.js'
-import { findFreeRoom, fitsInto, freeRoom, isBelowWarning, makeRoom, NoRoomError } from '../room.js'
+import { checkFreeRoom, findFreeRoom, fitsInto, freeRoom, isBelowWarning, makeRoom, NoRoomError } from '../room.js'
 import { canClone } from '../tree-clone.js'
 import { sumSizes, surveyTree, type TreeSize, type TreeTotals } from '../tree-size.js'
 import { pageBytes } from './blocks.js'
@@ -40,6 +40,8 @@ export class BackupRoom implements AsyncDisposable {
     private readonly deps: CaptureDeps & { volumes: { root: string } },
     private readonly folder: string,
     private readonly reading: LiveReading | string | undefined,
+    /** Whether kept data gives way to a full copy. */
+    private readonly mayDeleteKept: boolean,
   ) {}
 
   /** Makes room for the copies, and returns the names of the bound sources beyond `boundSizeMax`. Throws `NoRoomError`. */
@@ -50,7 +52,7 @@ export class BackupRoom implements AsyncDisposable {
       if (!(await source.use((folder) => this.measure(source, folder, signal)))) tooLarge.push(source.name)
     const size = sumSizes(this.copySizes)
     if (size.inodes > 0)
-      await makeRoom(this.folder, size, 'backup').catch((thrown: unknown) => {
+      await (this.mayDeleteKept ? makeRoom : checkFreeRoom)(this.folder, size, 'backup').catch((thrown: unknown) => {
         if (!(thrown instanceof NoRoomError) || this.copyCause === undefined) throw thrown
         throw new NoRoomError(`the backup needs a full copy, because ${this.copyCause} (${thrown.problem})`, thrown)
       })
@@ -128,7 +130,8 @@ export class BackupRoom implements AsyncDisposable {
     const { reading } = this
     if (typeof reading !== 'object') return reading
     const selection = bound ?? {}
-    const watch = await this.deps.watches?.open(folder, selection)
+    const followed = reading.takeFollowed?.(name)
+    const watch = followed?.watch ?? (await this.deps.watches?.open(folder, selection))
     if (typeof watch !== 'object') return watch
     const source = new LiveSource(watch, {
       name,
@@ -139,7 +142,7 @@ export class BackupRoom implements AsyncDisposable {
       onChanged: (...changed) => reading.onChanged(name, ...changed),
     })
     try {
-      await source.measure(folder, isEnough, signal)
+      await (followed ? source.resume(folder, followed) : source.measure(folder, isEnough, signal))
       if (!isEnough(source.firstSurvey)) this.live.set(name, source)
       return source
     } catch (thrown) {

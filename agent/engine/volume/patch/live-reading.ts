@@ -1,7 +1,7 @@
 import type { BigIntStats } from 'node:fs'
 import type { ByteString } from '../../snapshot/paths.js'
 import type { Visited } from '../capture/listing.js'
-import type { LiveSource } from './live-source.js'
+import type { FollowedSource, LiveSource } from './live-source.js'
 
 /** Reads the base of one moment from sources that are in use. See `LiveSource`. */
 export interface LiveReading {
@@ -9,6 +9,8 @@ export interface LiveReading {
   readonly mayDeleteKept: boolean
   /** Is called first, with the names of all sources of the moment. */
   begin(names: readonly string[]): void
+  /** Hands over the watch of a source that needs no new base, because an earlier moment serves as one. */
+  takeFollowed?(name: string): FollowedSource | undefined
   /** Gets each entry that the first pass finds in a source. */
   onFound(name: string, path: ByteString, visited: Visited): void
   /** Gets each regular file that a later pass finds. `isWritten` says that the kernel has named blocks of it. */

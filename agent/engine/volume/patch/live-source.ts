@@ -38,6 +38,16 @@ export interface LivePlan {
   onChanged(path: ByteString, stat: BigIntStats, isWritten: boolean): void
 }
 
+/** A watch that knows what has changed in a source since a moment, which can thus be the base of the next. */
+export interface FollowedSource {
+  watch: TreeWatch
+  root: { inode: bigint; facts: string }
+  /** From the first pass of the watch. */
+  survey: TreeTotals
+  /** A file with an earlier ctime had all its writes before that moment. */
+  settledBeforeMs: number
+}
+
 /** Without links, a container cannot lead the reader outside by exchanging a directory while that is read. */
 const viewFlags =
   MountFlag.readOnly |
@@ -55,7 +65,7 @@ const viewFlags =
  * 3. `catchUp` copies what the watch has named since into a patch, as often as the caller likes.
  * 4. `take` does so for the last time, in the freeze. That is the moment.
  *
- * Paths are those in `folder`, where a single file has the name `singleFileName`.
+ * `resume` takes the place of the first two steps if an earlier moment is the base. Paths are those in `folder`, where a single file has the name `singleFileName`.
  */
 export class LiveSource implements Capturer, Disposable {
   readonly method = 'copy'
@@ -73,6 +83,8 @@ export class LiveSource implements Capturer, Disposable {
   private readonly root = { inode: 0n, atFirst: '', atLast: '' }
   /** A file with an earlier ctime has had all its writes before the base was read. */
   private settledBeforeMs = -Infinity
+  private isResumed = false
+  private ownsWatch = true
 
   constructor(
     private readonly watch: TreeWatch,
@@ -90,9 +102,9 @@ export class LiveSource implements Capturer, Disposable {
     return this.plan.selection.excluded ?? []
   }
 
-  /** With a patch, only another walk can tell. */
+  /** After any change since the first pass, only another walk can tell. */
   get survey(): TreeTotals | undefined {
-    return this.patch ? undefined : this.firstSurvey
+    return this.patch || this.isResumed ? undefined : this.firstSurvey
   }
 
   /** The walk ends early once `isEnough` says so, and the source is then of no use. Throws `NotLiveError`. */
@@ -114,6 +126,22 @@ export class LiveSource implements Capturer, Disposable {
     }
     if (!this.watch.isValid()) throw new NotLiveError('the kernel cannot watch all of its files')
     await this.mountView(source)
+  }
+
+  /** Goes on from an earlier moment, whose watch it has got. Throws `StaleBaseError`. */
+  async resume(source: string, { root, survey, settledBeforeMs }: FollowedSource): Promise<void> {
+    Object.assign(this.root, { inode: root.inode, atFirst: root.facts, atLast: root.facts })
+    Object.assign(this.firstSurvey, survey)
+    this.settledBeforeMs = settledBeforeMs
+    this.isResumed = true
+    await this.mountView(source)
+  }
+
+  /** Call it after `finish`. The caller owns the watch afterwards. */
+  follow(settledBeforeMs: number): FollowedSource {
+    const { watch, root, firstSurvey: survey } = this
+    this.ownsWatch = false
+    return { watch, root: { inode: root.inode, facts: root.atLast }, survey, settledBeforeMs }
   }
 
   /** Call it before the base is read. The patch gets the `owed` paths whole, so the base need not have them. */
@@ -172,7 +200,7 @@ export class LiveSource implements Capturer, Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.watch[Symbol.dispose]()
+    if (this.ownsWatch) this.watch[Symbol.dispose]()
     this.blocks?.[Symbol.dispose]()
     this.blocks = undefined
     unmount(this.mountPoint)

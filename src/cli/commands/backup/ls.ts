@@ -7,6 +7,7 @@ import { asSentence } from '#base/sentence.js'
 import { shortId } from '#base/short-id.js'
 import type { BackupChoice, BackupContentsClient } from '#client/backup-contents.js'
 import type { BackupContents, BackupList, ListedBackup, SavedFile } from '#model/backups/backup-contents.js'
+import { foldIncrementals, withFolded } from '#model/backups/fold-incrementals.js'
 import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import { leftOutReasons } from '#model/backups/left-out.js'
 import { unsavedReasons, type UnsavedJson } from '#model/backups/loose-data.js'
@@ -61,8 +62,11 @@ const describeLacks = ({ Lacks = [] }: ListedBackup): string => listSome(Lacks)
 /** The column is shown only if a row needs it. */
 const withLacks = <Row>(listing: Listing<Row>, shown: readonly (ListedBackup | undefined)[]): Listing<Row> =>
   shown.some((backup) => backup?.Lacks) ? { ...listing, table: [...listing.table, 'Lacks'] } : listing
-const describeKind = (backup: ListedBackup & Pick<BackupContents, 'Kind'>): string =>
-  backup.Kind ?? markPartial(backup, backup.Twin ? 'other swarm' : backup.Scheduled ? 'scheduled' : 'manual')
+
+function describeKind(backup: ListedBackup & Pick<BackupContents, 'Kind'> & { folded?: number }): string {
+  const own = backup.Incremental ? 'incremental' : backup.Scheduled ? 'scheduled' : 'manual'
+  return backup.Kind ?? withFolded(markPartial(backup, backup.Twin ? 'other swarm' : own), backup.folded)
+}
 
 function printStacks(
   context: Context,
@@ -135,7 +139,8 @@ async function printBackups(
   const backups = (await listBackups(context, choice.place)).Backups.filter(({ Stack }) => Stack === choice.stack)
   const newest = backups.findLast(({ Twin }) => !Twin) ?? backups.at(-1)
   if (!newest) throw notFound(`found no backup of stack ${choice.stack}. See "skep backup ls"`)
-  printListing(context, backups, withLacks(backupListing, backups), { format })
+  const rows = format ? backups : foldIncrementals(backups.toReversed()).reverse()
+  printListing<ListedBackup>(context, rows, withLacks(backupListing, rows), { format })
   if (!format)
     context.stdout.write(`\n${formatContents(chosen ?? (await client.inspect({ ...choice, at: newest.ID })))}`)
 }

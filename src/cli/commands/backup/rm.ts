@@ -73,12 +73,17 @@ function describeRemoval(stack: string, chosen: ListedBackup[], all: ListedBacku
   const inSeconds = ({ Time }: ListedBackup): string => Time.replace(/\.\d+Z$/, 'Z')
   const newest = all.findLast((one) => !chosen.includes(one))
   const beforeLoss = chosen.filter(({ BeforeLoss }) => BeforeLoss).map(({ ID }) => shortId(ID))
+  const followers = all.filter(
+    (one, at) => one.Incremental && !chosen.includes(one) && chosen.includes(all[at - 1] ?? one),
+  )
   const lines = [
     `Removes ${countBackups(chosen)} of ${stack}. This cannot be undone.`,
     chosen.length > shownMax && `  ${chosen.length - shownMax} older ones, and:`,
     ...chosen.slice(-shownMax).map((one) => `  ${shortId(one.ID)}  ${inSeconds(one)}  ${humanSize(one.Bytes, 3)}`),
     beforeLoss.length > 0 &&
       `WARNING: A volume has lost data, and ${listSome(beforeLoss)} ${beforeLoss.length > 1 ? 'are the last backups' : 'is the last backup'} from before that. See "skep status".`,
+    followers.length > 0 &&
+      'The incremental backups that follow rest on that data, and keep it for two days unless you remove them too.',
     newest ? `The newest that stays is of ${inSeconds(newest)}.` : `No backup of ${stack} stays.`,
     !newest && isScheduled && 'Its backups are still on, so it gets a new one within minutes.',
   ]

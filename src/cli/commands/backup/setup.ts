@@ -91,10 +91,14 @@ export const setup = verb({
   },
 })
 
+/** 288 runs, each with the requests that restic makes for an increment and for its record. */
+const incrementalRequestsPerDay = 15_000
+
 function describeForecast({ Keep, TestBytes, CheckBytes }: BackupForecastJson): string {
   const [all, tests, checks] = [TestBytes + CheckBytes, TestBytes, CheckBytes].map((bytes) => humanSize(bytes, 2))
   return `They are kept as by --keep ${Keep}.
-At their present size, about ${all} a month are downloaded again: ${tests} for tests, and ${checks} for checks.`
+At their present size, about ${all} a month are downloaded again: ${tests} for tests, and ${checks} for checks.
+Changes are also saved every 5 minutes, ${Keep === 'all' ? 'and kept for good' : 'and kept for 2 days'}. That takes their compressed size, and up to ${incrementalRequestsPerDay.toLocaleString('en')} requests a day for each volume that keeps changing.`
 }
 
 /** Whether the file that is replaced may be the only key to another repository. */

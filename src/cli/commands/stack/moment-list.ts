@@ -4,6 +4,7 @@ import { listSome } from '#base/list-some.js'
 import { formatLocalTime } from '#base/local-time.js'
 import { shortId } from '#base/short-id.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
+import { foldIncrementals, withFolded } from '#model/backups/fold-incrementals.js'
 import { describeBackupReason, type MomentListJson, type StackMomentJson } from '#model/backups/stack-moment.js'
 import type { Context } from '../../context.js'
 import { renderTable } from '../../table.js'
@@ -14,11 +15,11 @@ export function printMoments({ stdout }: Context, stack: string, { Moments, IsRe
     stdout.write(`Stack ${stack} has no moment to return to yet. Take one with "skep stack snapshot ${stack}".\n`)
     return
   }
-  const rows = Moments.map((one) => [
+  const rows = foldIncrementals(Moments).map((one) => [
     one.ID,
     // As `--at` takes it. It has seconds, so that it chooses its own row.
     formatLocalTime(Date.parse(one.Time)),
-    one.Reason,
+    withFolded(one.Reason, one.folded),
     listSome(one.Places),
     one.Bytes > 0 ? humanSize(one.Bytes, 3) : '',
     listSome(one.Lacks),
@@ -47,12 +48,13 @@ async function listForeignBackups({ api }: Context, stack: string, place: Backup
   const own = Backups.filter(({ Stack, Twin }) => Stack === stack && !Twin)
   if (own.length === 0) throw notFound(`the recovery file's repository has no backup of stack ${stack}`)
   const Moments = own.toReversed().map(
-    ({ ID, Time, Revision, Bytes, Scheduled, Lacks = [] }): StackMomentJson => ({
+    ({ ID, Time, Revision, Bytes, Scheduled, Incremental, Lacks = [] }): StackMomentJson => ({
       ID: shortId(ID),
       Kind: 'backup',
       State: 'kept',
       Error: '',
-      Reason: describeBackupReason(Scheduled),
+      Reason: describeBackupReason({ isScheduled: Scheduled, isIncremental: Incremental }),
+      ...(Incremental && { Incremental }),
       Time,
       Revision,
       Places: ['repository'],

@@ -71,6 +71,13 @@ export class ScheduleFixture implements AsyncDisposable {
   swarmCount = 0
   /** The backups that the nodes hold, because a volume has lost its data since. */
   heldIds: string[] = []
+  /** The sources that have changed since they were last saved, and those that the kernel does not watch. */
+  readonly changed = new Set<string>()
+  readonly unwatched = new Set<string>()
+  /** How long a node takes to save a part. */
+  savingMs = 0
+  /** The id of each source's last snapshot. */
+  private readonly newestIds = new Map<string, string>()
   private loops: StoreLoop[]
   /** The backups that wait for other nodes, by `NODE MOMENT`. */
   private readonly waiting = new Map<string, { parts: ResultOf<'saveTogether'>['parts']; freezeId?: string }>()
@@ -152,6 +159,15 @@ export class ScheduleFixture implements AsyncDisposable {
     await this.manager.agent.poke()
   }
 
+  /** Lets the nodes say that they make incremental backups. Without that, weeks pass quickly. */
+  async allowIncrements(nodeIds = ['n1', 'n2', 'n3']): Promise<void> {
+    for (const id of nodeIds)
+      await this.manager.setNode(id, (node) => ({
+        ...node,
+        description: { ...must(node.description, 'it has reported'), savesIncrements: true },
+      }))
+  }
+
   async replaceLeader(): Promise<void> {
     await this.stopLoops()
     this.loops = this.startLoops()
@@ -167,6 +183,7 @@ export class ScheduleFixture implements AsyncDisposable {
       async (nodeId, { kind, order }, signal) => {
         if (kind === 'save') return { result: await this.save(nodeId, order as OrderOf<'save'>, signal) }
         if (kind === 'saveTogether') return this.saveTogether(nodeId, order as OrderOf<'saveTogether'>, signal)
+        if (kind === 'compareSaved') return { result: this.compare(order as OrderOf<'compareSaved'>) }
         if (kind === 'freezeSave') return { result: { isFrozen: this.pauses.push(`freeze ${nodeId}`) > 0 } }
         if (kind === 'thawSave') return { result: this.thaw(nodeId, order as OrderOf<'thawSave'>) }
         const { images } = order as OrderOf<'saveImages'>
@@ -222,6 +239,12 @@ export class ScheduleFixture implements AsyncDisposable {
     return { progress: { phase: 'capturing', awaitsFreeze: isWaiting } }
   }
 
+  private compare({ parts, savedIds }: OrderOf<'compareSaved'>): ResultOf<'compareSaved'> {
+    const isSaved = (name: string): boolean =>
+      !this.changed.has(name) && savedIds.includes(this.newestIds.get(name) ?? '')
+    return { hasChanged: !parts.every(({ sources }) => sources.every(({ name }) => isSaved(name))) }
+  }
+
   private thaw(nodeId: string, { momentId, freezeId }: OrderOf<'thawSave'>): ResultOf<'thawSave'> {
     const [job, repeats] = [this.waiting.get(`${nodeId} ${momentId}`), this.repeats.get(nodeId) ?? 0]
     this.pauses.push(`thaw ${nodeId}`)
@@ -248,6 +271,12 @@ export class ScheduleFixture implements AsyncDisposable {
       else result.sources.push({ ...source, series: 'series', bytes: 100 })
     }
     for (const name of order.optedOut ?? []) result.skipped.push({ name, reason: 'opted-out' })
-    return result
+    if (this.savingMs > 0) await delay(clock, this.savingMs, signal)
+    for (const { name } of order.sources) {
+      this.changed.delete(name)
+      this.newestIds.set(name, made.ID)
+    }
+    if (!order.isFollowed || order.sources.some(({ name }) => this.unwatched.has(name))) return result
+    return { ...result, inChain: order.isIncremental ? 'increment' : 'base' }
   }
 }
