@@ -30,6 +30,7 @@ export function isLocalVolumeMount({ type, source, volume }: MountSpec): boolean
 
 /** A mount's source with its templates filled in. Undefined if it is empty, or depends on the task's id or node. */
 export function lastingSourceOf(task: VolumeUser, source: string): Omit<LocalVolume, 'readOnly'> | undefined {
+  if (!source.includes('{{')) return source === '' ? undefined : { name: source, isPerSlot: false }
   const name = volumeName(source, task, 'a')
   if (name === '' || name !== volumeName(source, task, 'b')) return undefined
   return { name, isPerSlot: name !== volumeName(source, { ...task, slot: task.slot + 1 }, 'a') }
@@ -60,7 +61,6 @@ export function slotCountOf({ mode }: Pick<ServiceSpec, 'mode'>): number | undef
 
 /** The name for a task and a node that have `mark` for all their own values. Empty if the node will reject it. */
 function volumeName(source: string, task: VolumeUser, mark: string): string {
-  if (!source.includes('{{')) return source
   const marked = { ...task, id: mark as TaskId, nodeId: '' as const, annotations: { name: '', labels: {} } }
   const node = { id: mark, hostname: mark, platform: { os: mark, architecture: mark } }
   try {
@@ -77,9 +77,7 @@ export function volumeOfMount(
   mount: MountSpec,
   slot: number,
 ): LocalVolume | undefined {
-  const user = volumeUserOf(service, slot)
-  const { container } = user.spec
-  return (
-    container && localVolumesOf({ ...user, spec: { ...user.spec, container: { ...container, mounts: [mount] } } })[0]
-  )
+  const isLocal = service.spec.task.container !== undefined && isLocalVolumeMount(mount)
+  const lasting = isLocal ? lastingSourceOf(volumeUserOf(service, slot), mount.source) : undefined
+  return lasting && { name: lasting.name, isPerSlot: lasting.isPerSlot, readOnly: mount.readOnly }
 }

@@ -39,10 +39,6 @@ function fieldsEqual(a: Record<string, unknown>, b: Record<string, unknown>): bo
  * that still meets it need not be replaced. So are credentials: they are for the next pull.
  */
 export function taskSpecsEqual(a: TaskSpec, b: TaskSpec): boolean {
-  const toComparable = (spec: TaskSpec) => ({
-    ...withoutVolumeSchedules(withoutTagTime(withoutCredentials(withImageTag(spec)))),
-    placement: undefined,
-  })
   if (a === b) return true
   if (lastCompared?.a !== a || lastCompared.b !== b)
     lastCompared = { a, b, areEqual: deepEqual(toComparable(a), toComparable(b)) }
@@ -51,6 +47,17 @@ export function taskSpecsEqual(a: TaskSpec, b: TaskSpec): boolean {
 
 /** The thousands of tasks of a service share their spec, and are compared one after the other. */
 let lastCompared: { a: TaskSpec; b: TaskSpec; areEqual: boolean } | undefined
+/** Loops compare the same few specs in every round. */
+const comparables = new WeakMap<TaskSpec, object>()
+
+function toComparable(spec: TaskSpec): object {
+  const comparable = comparables.get(spec) ?? {
+    ...withoutVolumeSchedules(withoutTagTime(withoutCredentials(withImageTag(spec)))),
+    placement: undefined,
+  }
+  comparables.set(spec, comparable)
+  return comparable
+}
 
 /** Docker's client adds `:latest` in every update, also in one that only scales. */
 function withImageTag(spec: TaskSpec): TaskSpec {
