@@ -239,9 +239,15 @@ describe('a backup without room for a full copy', function () {
   })
 
   describe('on a disk that is 85% full', () => {
+    const fileCount = 12
+
+    // restic needs seconds to hash a disk full of data, so another program has most of this one.
     beforeEach(() => {
       mkdirSync(join(folder, 'uploads/2020'), { recursive: true })
-      for (let count = 0; freeShare() > 0.15; count++) fill(join(folder, `uploads/2020/${count}`), 1)
+      for (let count = 0; count < fileCount; count++) fill(join(folder, `uploads/2020/${count}`), 1)
+      const { bavail, blocks, bsize } = statfsSync(host.folder)
+      runShell(host.folder, `fallocate -l ${Math.ceil(bavail - 0.15 * blocks) * bsize} others`)
+      assert.ok(freeShare() <= 0.15 && 0.15 * blocks * bsize < fileCount * mebibyte, 'a full copy must not fit')
     })
 
     for (const place of ['base', 'patch'])
@@ -387,6 +393,8 @@ describe('a backup without room for a full copy', function () {
       })
 
     it('backs up a volume alone too', async () => {
+      runShell(host.folder, 'rm others')
+      for (let count = fileCount; freeShare() > 0.15; count++) fill(join(folder, `uploads/2020/${count}`), 1)
       await settleFiles()
       const backup = await host.backups.backUp({ ...access, ...call, volume: 'data' })
       assert.ok(backup.Bytes > 40 * mebibyte)
