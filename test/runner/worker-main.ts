@@ -20,6 +20,9 @@ const { endInTime } = createRequire(import.meta.url)('../../scripts/mocha-exit-g
   endInTime(options: { endMs?: number }): void
 }
 
+// The programs that tests start with these arguments keep V8's usual heap.
+process.execArgv = ['--import', 'tsx']
+
 /** A test's timeout is meant for a machine of its own. In the pool it shares the CPUs. */
 const timeoutFactor = 4
 let runner: Mocha.Runner | undefined

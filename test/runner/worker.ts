@@ -18,6 +18,15 @@ const overdueMs = 30_000
 /** Of a job's longer output, only the beginning and the end are read. */
 const outputMaxBytes = 2 ** 19
 
+/**
+ * A worker has all of the source in its heap. With V8's defaults, the buffers of tests make it mark that heap again and again,
+ * and forget compiled code that the next file needs. Parallel marking gains nothing while all CPUs are busy.
+ */
+const heapFlags = [
+  ...['--min-semi-space-size=32', '--max-semi-space-size=32', '--initial-old-space-size=1024'],
+  ...['--external-memory-accounted-in-global-limit', '--no-flush-bytecode', '--single-threaded-gc'],
+]
+
 /** The runner's side of `worker-main.ts`. */
 export class Worker {
   /** The test or hook that started last. */
@@ -41,7 +50,7 @@ export class Worker {
     if (options.node !== process.execPath) env['PATH'] = [dirname(options.node), env['PATH']].join(delimiter)
     // Linux shares CPU time among sessions first (sched(7), "autogroup"), and each daemon of a lab has its own. In one
     // session, all tests together would get no more than one daemon.
-    this.child = spawn(options.node, ['--import', 'tsx', join(import.meta.dirname, 'worker-main.ts')], {
+    this.child = spawn(options.node, [...heapFlags, '--import', 'tsx', join(import.meta.dirname, 'worker-main.ts')], {
       cwd: root,
       env,
       stdio: ['ignore', this.log, this.log, 'ipc'],
