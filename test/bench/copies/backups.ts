@@ -1,4 +1,8 @@
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { incrementalEveryMs } from '#model/backups/stack-backup-record.js'
 import type { MomentListJson } from '#model/backups/stack-moment.js'
+import { eventually } from '../../support/eventually.js'
 import { beginPeak, peakMemory } from '../measured-engine.js'
 import { timed } from '../move.js'
 import type { Shop } from './shop.js'
@@ -17,6 +21,28 @@ export async function measureBackups(turn: Turn, { hasRestic }: { hasRestic: boo
     if (!isDone) return
     await checkBackupCount(shop, index + 1)
   }
+}
+
+/** Five minutes of the load since the last backup. skep's CPU time is all that the daemon has used in them. */
+export async function measureIncremental(turn: Turn, { hasRestic }: { hasRestic: boolean }): Promise<void> {
+  const { small } = turn.shop
+  const what = 'backup after five minutes'
+  const repository = join(small.lab.folder, 'repository')
+  const measureMb = async (folder: string): Promise<number> =>
+    Number(await small.runScript('du -sb "$1" | cut -f1', folder)) / 1e6
+  const countSnapshots = (): number => readdirSync(join(repository, 'snapshots')).length
+  await small.skep('backup', 'now', 'shop')
+  if (hasRestic) await runRestic(turn.shop, 'backup -q "$1" || [ $? = 3 ]')
+  const [beforeMs, beforeMb, count] = [await small.waitForRest(), await measureMb(repository), countSnapshots()]
+  // The increment and its record.
+  const isSaved = (): boolean => countSnapshots() >= count + 2
+  await turn.watchOnce(what, () => eventually(what, isSaved, { timeoutMs: 2 * incrementalEveryMs, everyMs: 1_000 }))
+  turn.add(`${what}, CPU`, 'ms', (await small.waitForRest()) - beforeMs)
+  turn.add(`${what}, stored`, 'MB', (await measureMb(repository)) - beforeMb)
+  if (!hasRestic) return
+  const resticMb = await measureMb('restic')
+  await measureRestic(turn.of('restic'), what)
+  turn.of('restic').add(`${what}, stored`, 'MB', (await measureMb('restic')) - resticMb)
 }
 
 async function measureSkep(turn: Turn, what: string): Promise<boolean> {
@@ -68,6 +94,6 @@ function runRestic(shop: Shop, words: string): Promise<string> {
 /** skep backs up a new stack by itself after some time. */
 async function checkBackupCount({ small }: Shop, expected: number): Promise<void> {
   const { Moments } = await small.host.getJson<MomentListJson>('/skep/v1/stacks/shop/moments')
-  const count = Moments.filter(({ Kind }) => Kind === 'backup').length
+  const count = Moments.filter(({ Kind, Incremental }) => Kind === 'backup' && !Incremental).length
   if (count > expected) throw new Error('a backup that the bench has not asked for has spoiled its figures')
 }

@@ -1,7 +1,7 @@
 import { formatValue } from '../page/markdown.js'
 import type { BenchContext } from '../bench.js'
 import type { Figure } from '../report.js'
-import { measureBackups, measureRestore } from './backups.js'
+import { measureBackups, measureIncremental, measureRestore } from './backups.js'
 import { Results } from './results.js'
 import { Shop, ShopData } from './shop.js'
 import type { Release } from './small-host.js'
@@ -9,7 +9,7 @@ import { measureDeployments, measureRestart, measureSnapshots, measureStandby } 
 import { Turn } from './turn.js'
 import type { Workload } from './workload.js'
 
-const parts = ['snapshots', 'deploy', 'restart', 'backups', 'standby', 'restore']
+const parts = ['snapshots', 'deploy', 'restart', 'backups', 'incremental', 'standby', 'restore']
 
 export interface CopiesOptions {
   /** skep comes first. */
@@ -64,6 +64,8 @@ async function runParts(turn: Turn, wanted: readonly string[], hasRestic: boolea
   await run('deploy', () => measureDeployments(turn, 'deployment, silence'))
   await run('restart', () => measureRestart(turn))
   await run('backups', () => measureBackups(turn, { hasRestic }))
+  if (wanted.includes('backups') && turn.system === 'skep')
+    await run('incremental', () => measureIncremental(turn, { hasRestic }))
   await run('standby', () => measureStandby(turn))
   if (wanted.includes('backups')) await run('restore', () => measureRestore(turn, { hasRestic }))
 }
