@@ -1,3 +1,4 @@
+import { dayMs } from '#model/backups/retention.js'
 import { incrementalEveryMs, newestBackupOf, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
 
 /** A run begins early by twice the time that the last one took, so that its moment arrives in time. */
@@ -9,6 +10,11 @@ const pauseShare = 1 / 200
 const promptFailuresMax = 2
 const retryMaxMs = 30 * 60_000
 const afterOvertakenMs = 30_000
+/**
+ * Each snapshot adds an index file, which every start of restic loads until the next prune, and a row to every listing. So the
+ * stacks share this many a day, and fewer while no old ones are removed.
+ */
+const snapshotsPerDay = { usual: 6_000, withoutExpiry: 500 }
 
 export interface IncrementalEnd {
   /** By the monotonic clock. */
@@ -17,12 +23,16 @@ export interface IncrementalEnd {
   /** How many have failed in a row, with this one. */
   failures: number
   isOvertaken: boolean
+  /** How many it has added to the repository. */
+  snapshotCount: number
   /** The pause, if it has read data whole that the next one has to read whole again. */
   unwatchedPauseMs: number | undefined
 }
 
 /** Decides when each stack's next incremental backup is due. The times are on the monotonic clock, unless they say so. */
 export class IncrementalPace {
+  /** No stack's run begins before this time. */
+  resumesAtMs = -Infinity
   private readonly dueMs = new Map<string, number>()
 
   /** A new leader goes by the time of the newest backup. Infinity without one. */
@@ -34,7 +44,10 @@ export class IncrementalPace {
     return dueMs
   }
 
-  noteRun(stack: string, end: IncrementalEnd): void {
+  noteRun(stack: string, end: IncrementalEnd, doBackupsExpire: boolean): void {
+    const costMs = (end.snapshotCount * dayMs) / snapshotsPerDay[doBackupsExpire ? 'usual' : 'withoutExpiry']
+    // What one period has left unused may be spent at once.
+    this.resumesAtMs = Math.max(this.resumesAtMs, end.endedMs - incrementalEveryMs) + costMs
     this.dueMs.set(stack, findNextMs(end))
   }
 

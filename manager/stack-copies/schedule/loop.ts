@@ -87,7 +87,14 @@ class StackBackupLoop implements LoopHandler {
     })
     this.incrementals = loop.jobs<StackJob>({
       ...common,
-      run: async (job, signal) => this.pace.noteRun(job.record.id, await this.runner.backUpChanges(job, signal)),
+      run: async (job, signal) => {
+        const end = await this.runner.backUpChanges(job, signal)
+        this.pace.noteRun(
+          job.record.id,
+          end,
+          deps.store.view().get('stackBackup', wholeSwarm)?.checkError === undefined,
+        )
+      },
     })
     this.looseWatch = new LooseWatch(deps)
     this.looks = loop.jobs<undefined>({
@@ -200,6 +207,7 @@ class StackBackupLoop implements LoopHandler {
     // With many stacks, one would always be running.
     if (this.backups.running().length === 0 && (isRemovalDue(view) || this.isCheckDue(view, 0))) return
     const nowMs = clock.monotonicMs()
+    if (!this.hasPassed(this.pace.resumesAtMs - nowMs)) return
     const due = surveys.flatMap((survey) => {
       const { stack } = survey
       const record = view.get('stackBackup', stack)

@@ -9,10 +9,12 @@ import { explainOlderManagers } from '../../store/releases.js'
 import type { ReadTx } from '../../store/store.js'
 import { findOwnerToCheck, isOnlyRead, listOptedOut, listUnasked, type Group } from '../rules/groups.js'
 import { listOptedOutOfLayers } from '../rules/replica-layers.js'
+import { retentionOf } from '../rules/retention.js'
 import { stepOf, type Run } from './run.js'
 
-/** Any node may have to restore an incremental backup. */
+/** Any node may have to restore an incremental backup. Where none is ever deleted, they would choke the repository. */
 export function takesIncrements(tx: ReadTx): boolean {
+  if (retentionOf(tx) === 'all' || tx.get('stackBackup', wholeSwarm)?.isExpiryRefused) return false
   const nodes = tx.list('node').filter(canAnswer)
   return nodes.length > 0 && nodes.every(({ description }) => description?.savesIncrements)
 }

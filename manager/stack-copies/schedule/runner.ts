@@ -18,6 +18,7 @@ import { removeBackups } from './remove-backups.js'
 import type { Run, RunOutcome, StackBackupDeps } from './run.js'
 import { SharedOpening } from './shared-opening.js'
 import type { Survey } from './survey.js'
+import { countNewSnapshots } from './unsaved-changes.js'
 
 export interface StackJob {
   place: BackupPlace
@@ -95,8 +96,10 @@ export class Runner {
       signal.throwIfAborted()
       return recordIncremental(tx, stack, outcome)
     })
-    const { isOvertaken = false, unwatchedPauseMs } = outcome
-    return { startedMs, endedMs: clock.monotonicMs(), failures, isOvertaken, unwatchedPauseMs }
+    const { made, isOvertaken = false, unwatchedPauseMs } = outcome
+    // The record is one too.
+    const snapshotCount = made ? countNewSnapshots(run, made) + 1 : 0
+    return { startedMs, endedMs: clock.monotonicMs(), failures, isOvertaken, snapshotCount, unwatchedPauseMs }
   }
 
   async check(place: BackupPlace, signal: AbortSignal): Promise<void> {

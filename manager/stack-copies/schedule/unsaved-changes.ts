@@ -34,8 +34,10 @@ export async function hasUnsavedChanges(run: Run, unmounted: readonly UnmountedG
   return answers.some((answer) => answer.status === 'rejected' || answer.value.hasChanged)
 }
 
-/** Whether the last backup has the same code and the same snapshots, as when a doubt was unfounded. */
-export function repeatsLast({ last, survey }: Run, made: Saved): boolean {
-  const savedIds = new Set(listSnapshotIds(last))
-  return last?.fingerprint === survey.fingerprint && listSnapshotIds(made).every((id) => savedIds.has(id))
+export function countNewSnapshots({ last }: Run, made: Saved): number {
+  return new Set(listSnapshotIds(made)).difference(new Set(listSnapshotIds(last))).size
 }
+
+/** Whether the last backup has the same code and the same snapshots, as when a doubt was unfounded. */
+export const repeatsLast = (run: Run, made: Saved): boolean =>
+  run.last?.fingerprint === run.survey.fingerprint && countNewSnapshots(run, made) === 0

@@ -46,12 +46,12 @@ const growthOf = (cost: string): Goal => ({
   },
 })
 
-const besideRestic = (backup: string, most: number): Goal => ({
-  title: `${backup}, time against restic alone`,
+const besideRestic = (figure: string, most: number): Goal => ({
+  title: `${figure} against restic alone`,
   most,
   ...asFactor,
   compute: (own) => {
-    const row = find(own, `${backup}, time`)
+    const row = find(own, figure)
     return divide(row?.skep, row?.peers.get('restic'))
   },
 })
@@ -69,8 +69,10 @@ export const goalsOfData: readonly Goal[] = [
       return all && swap && Math.max(all.skep - swap.skep, 0)
     },
   },
-  besideRestic('first backup', 1.3),
-  besideRestic('nightly backup', 2),
+  besideRestic('first backup, time', 1.3),
+  besideRestic('nightly backup, time', 2),
+  besideRestic('backup after five minutes, CPU', 0.2),
+  besideRestic('backup after five minutes, stored', 0.2),
 ]
 
 export const goalsOfHost: readonly Goal[] = [

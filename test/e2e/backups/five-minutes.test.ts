@@ -48,7 +48,7 @@ describe(`the only server, destroyed under a writer (LIVES_ON_MS=${livesOnMs})`,
     await load.createTables()
     await load.start()
     const said = await host.skep('backup', 'setup', pathOf('repository'), '--recovery-file', pathOf('recovery'))
-    assert.match(said, /Changes are also saved every 5 minutes, and kept for 2 days/)
+    assert.match(said, /changes are also saved every 5 minutes, and kept for 2 days/)
     await host.skep('service', 'exec', 'shop_web', 'sh', '-c', 'echo new >/data/upload; echo own >/note')
   })
   afterEach(async function () {

@@ -91,14 +91,15 @@ export const setup = verb({
   },
 })
 
-/** 288 runs, each with the requests that restic makes for an increment and for its record. */
-const incrementalRequestsPerDay = 15_000
+const ofIncrements =
+  "A stack's changes are also saved every 5 minutes, and kept for 2 days. That takes their compressed size, and about 15,000 requests a day for a stack that keeps changing."
+const withoutIncrements = 'Because nothing is deleted, the changes between two backups are not saved.'
 
 function describeForecast({ Keep, TestBytes, CheckBytes }: BackupForecastJson): string {
   const [all, tests, checks] = [TestBytes + CheckBytes, TestBytes, CheckBytes].map((bytes) => humanSize(bytes, 2))
   return `They are kept as by --keep ${Keep}.
 At their present size, about ${all} a month are downloaded again: ${tests} for tests, and ${checks} for checks.
-Changes are also saved every 5 minutes, ${Keep === 'all' ? 'and kept for good' : 'and kept for 2 days'}. That takes their compressed size, and up to ${incrementalRequestsPerDay.toLocaleString('en')} requests a day for each volume that keeps changing.`
+${Keep === 'all' ? withoutIncrements : ofIncrements}`
 }
 
 /** Whether the file that is replaced may be the only key to another repository. */

@@ -2,7 +2,9 @@ import { strict as assert } from 'node:assert'
 import { unavailable } from '#base/errors.js'
 import { setScheduleHold } from '#manager/activities/rules/schedule-hold.js'
 import { stackBackupFaults } from '#manager/monitoring/problems/stack-backup-faults.js'
+import { IncrementalPace } from '#manager/stack-copies/schedule/incremental-pace.js'
 import { foldIncrementals } from '#model/backups/fold-incrementals.js'
+import { dayMs } from '#model/backups/retention.js'
 import type { StackDescription } from '#model/backups/stack-backup.js'
 import { bind, ScheduleFixture, volume } from './schedule-fixture.js'
 
@@ -75,6 +77,12 @@ describe('incremental backups', () => {
     assert.deepEqual(listIncrementals(), [])
   })
 
+  it('are not made where nothing may be deleted', async () => {
+    await swarm.control.setBackupRetention('all')
+    await keepWriting(6, 'data')
+    assert.deepEqual(listIncrementals(), [])
+  })
+
   it('become one problem with the true time after three failures, try less often, and recover', async () => {
     swarm.faults.set('data', unavailable('the repository does not answer'))
     await keepWriting(12, 'data')
@@ -137,6 +145,22 @@ describe('incremental backups', () => {
     await swarm.manager.store.update((tx) => tx.update('stackBackup', { ...swarm.recordOf('.swarm'), checkedMs: 0 }))
     await keepWriting(6, ...names)
     assert.equal(swarm.catalog.expiries.length, 1)
+  })
+})
+
+describe('the pace of incremental backups', () => {
+  const countRunsInDay = (doBackupsExpire: boolean): number => {
+    const pace = new IncrementalPace()
+    let count = 0
+    for (let nowMs = 0; nowMs < dayMs; nowMs = Math.max(nowMs + 1_000, pace.resumesAtMs), count++) {
+      const end = { startedMs: nowMs, endedMs: nowMs, failures: 0, isOvertaken: false, unwatchedPauseMs: undefined }
+      pace.noteRun(`app${count % 40}`, { ...end, snapshotCount: 3 }, doBackupsExpire)
+    }
+    return count
+  }
+
+  it('lets forty busy stacks add no more snapshots than restic can bear', () => {
+    assert.deepEqual([countRunsInDay(true), countRunsInDay(false)], [2_007, 168])
   })
 })
 
