@@ -10,4 +10,4 @@ case " $* " in *' all '* | *' gate '* | *' long '* | *' haproxy-'* | *' lowest-v
 case " $* " in *[\ /]host[\ /]* | *[\ /]arm64[\ /]*) needs+=(--host) ;; esac
 . scripts/use-package-node.sh
 bash scripts/setup.sh "${needs[@]}" || exit 1
-exec node --import tsx test/runner/main.ts "$@"
+exec node --import ./test/runner/loader.mjs test/runner/main.ts "$@"

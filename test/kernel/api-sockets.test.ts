@@ -13,9 +13,9 @@ import { HiddenCommand } from '#sys/own-command.js'
 import { childrenOf, isAlive, sendSignal, type ProcessIdentity } from '#engine/kernel/process.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '#test/support/eventually.js'
+import { loadTypeScript } from '../support/typescript-loader.js'
 
 const daemon = join(import.meta.dirname, '../../src/daemon/main.ts')
-const tsx = join(import.meta.dirname, '../../node_modules/tsx/dist/loader.mjs')
 
 describe('the sockets of a daemon that stays away', function () {
   this.timeout(60_000)
@@ -42,7 +42,7 @@ describe('the sockets of a daemon that stays away', function () {
       group: '',
       execRoot,
       nextDaemonSeconds,
-      command: [process.execPath, '--import', tsx, daemon, HiddenCommand.holdSockets],
+      command: [process.execPath, loadTypeScript, daemon, HiddenCommand.holdSockets],
       clock: systemClock,
       log: nullLogger,
     })

@@ -17,6 +17,7 @@ import {
   dataName,
   runName,
 } from '../support/engine/engine-host.js'
+import { loadTypeScript } from '../support/typescript-loader.js'
 
 const childScript = join(import.meta.dirname, '../support/engine/engine-child.ts')
 
@@ -36,7 +37,7 @@ describe('an engine after the death of its process', function () {
 
   /** Runs an engine with these containers in a separate process, and kills it. */
   const runAndKill = async (containers: object[]): Promise<void> => {
-    child = spawn(process.execPath, ['--import', 'tsx', childScript, folder, JSON.stringify(containers)], {
+    child = spawn(process.execPath, [loadTypeScript, childScript, folder, JSON.stringify(containers)], {
       stdio: ['ignore', 'pipe', 'inherit'],
     })
     let said = ''

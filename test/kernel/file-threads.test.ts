@@ -12,10 +12,10 @@ import { TarError } from '#base/tar/header.js'
 import { systemClock } from '#sys/system-clock.js'
 import { ManualClock } from '../support/clocks/manual-clock.js'
 import { tarOf } from '#base/tar/writer.js'
+import { threadScriptOf } from '../support/typescript-loader.js'
 
 const program = new URL('../../agent/engine/file-threads/program.ts', import.meta.url).href
-/** A thread needs its own loader for TypeScript. */
-const text = `import('tsx/esm/api').then(({ register }) => { register(); return import(${JSON.stringify(program)}) })`
+const text = threadScriptOf(program)
 
 describe('the threads that work on files', () => {
   const signal = new AbortController().signal

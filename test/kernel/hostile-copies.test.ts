@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { execOk } from '#sys/exec.js'
 import { Ext4Disk, layouts } from '../support/data/ext4-disks.js'
 import { playRounds, type WatchUse } from '../support/data/hostile-rounds.js'
+import { loadTypeScript } from '../support/typescript-loader.js'
 
 /** On each kind of disk. The third round overflows the queue of events. */
 const roundCount = Number(process.env['HOSTILE_ROUNDS'] ?? 4)
@@ -31,7 +32,7 @@ describe('snapshots, standby copies and moves under hostile writes', function ()
     })
 
   it('equal their frozen source if the kernel refuses the program', async () => {
-    const node = [process.execPath, '--import', 'tsx', join(import.meta.dirname, '../support/data/watching-process.ts')]
+    const node = [process.execPath, loadTypeScript, join(import.meta.dirname, '../support/data/watching-process.ts')]
     const printed = await execOk('python3', ['-c', forbidBpf, ...node, 'play', String(Math.ceil(roundCount / 2))])
     const { refusals, completePasses } = JSON.parse(printed) as WatchUse
     assert.deepEqual(

@@ -10,6 +10,7 @@ import { systemClock } from '#sys/system-clock.js'
 import { processesOf } from '../lab/lab-paths.js'
 import { engineForSuite, type EngineHost } from '../support/engine/engine-host.js'
 import { eventually } from '../support/eventually.js'
+import { loadTypeScript } from '../support/typescript-loader.js'
 
 const hourMs = 3_600_000
 
@@ -84,7 +85,7 @@ describe('timers that kill containers', function () {
     const switches = Object.fromEntries(
       names.map((name) => [name, host.engine.context.cgroups.thawSwitch(pathOf(name))]),
     )
-    const flags = ['--import', 'tsx', '--input-type=module', '-e', script, JSON.stringify([directory, switches])]
+    const flags = [loadTypeScript, '--input-type=module', '-e', script, JSON.stringify([directory, switches])]
     const earliestMs = inMs(hourMs - 1_000)
     await once(spawn(process.execPath, flags, { stdio: 'inherit' }), 'exit')
     await eventually('it is killed', () => !isUp('due'))

@@ -4,13 +4,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { findHaproxy } from '#agent/http/proxy-program.js'
 import { exec } from '#sys/exec.js'
+import { loadTypeScript } from '../support/typescript-loader.js'
 
 describe('the program of the proxy', () => {
   it('says how to install HAProxy if it is missing', async () => {
     const find = "import('#agent/http/proxy-program.js').then(({ findHaproxy }) => findHaproxy({}))"
     const { stderr } = await exec('unshare', [
       ...['--mount', 'sh', '-c', 'mount --bind /dev/null "$0" && exec "$@"', await findHaproxy({})],
-      ...[process.execPath, '--import=tsx', '--eval', find],
+      ...[process.execPath, loadTypeScript, '--eval', find],
     ])
     assert.match(stderr, /HAProxy is not installed: install it \(`apt install haproxy`/)
   })

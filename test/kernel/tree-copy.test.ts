@@ -10,6 +10,7 @@ import { connectedStreams } from '#sys/connected-streams.js'
 import { receiveTree, sendTree } from '#engine/volume/tree-copy.js'
 import { readIfPresent } from '#sys/files.js'
 import { eventually } from '../support/eventually.js'
+import { loadTypeScript } from '../support/typescript-loader.js'
 
 describe('a copy of a tree by rsync', () => {
   let root: string
@@ -234,7 +235,7 @@ describe('a copy of a tree by rsync', () => {
     const script = `import { startProgram } from '#engine/volume/programs.js'
       const { SOURCE, COPY } = process.env
       startProgram(['rsync', '-r', '--checksum', SOURCE + '/', COPY], { descriptors: ['input', 'output', 'output'], env: process.env })`
-    const daemon = spawn(process.execPath, ['--import=tsx', '--input-type=module', '-e', script], {
+    const daemon = spawn(process.execPath, [loadTypeScript, '--input-type=module', '-e', script], {
       env: { ...process.env, SOURCE: source, COPY: copy },
       stdio: 'inherit',
     })

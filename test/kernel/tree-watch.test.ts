@@ -26,6 +26,7 @@ import { WatchFollower } from '../support/data/watch-follower.js'
 import { WriteLimit } from '../support/data/write-limit.js'
 import { eventually } from '../support/eventually.js'
 import { skipBecause } from '../support/skip.js'
+import { loadTypeScript } from '../support/typescript-loader.js'
 
 const page = 4096
 const pages = (first: number, count = 1): Range => [first * page, (first + count) * page]
@@ -392,7 +393,7 @@ describe('a watch of the kernel', function () {
     it('leaves no program behind when its process is killed, although a child lives on', async () => {
       const script = join(import.meta.dirname, '../support/data/watching-process.ts')
       const cat = spawn('cat', { stdio: ['pipe', 'pipe', 'inherit'] })
-      const child = spawn(process.execPath, ['--import', 'tsx', script, 'watch', root], {
+      const child = spawn(process.execPath, [loadTypeScript, script, 'watch', root], {
         stdio: [cat.stdout, 'pipe', 'inherit'],
       })
       try {

@@ -25,6 +25,7 @@ import {
 import { eventually } from '../support/eventually.js'
 import { settleFiles } from '../support/data/settled-files.js'
 import { describeTree, runShell, writeVariedTree } from '../support/data/tree-facts.js'
+import { loadTypeScript } from '../support/typescript-loader.js'
 
 const never = new AbortController().signal
 /** Appends to both volumes in turn, so at any one moment the first has as many lines as the second, or one more. */
@@ -326,7 +327,7 @@ describe('a moment of volumes', function () {
       const script = `import { startThawGuard } from '#engine/kernel/thaw-guard.js'
         await startThawGuard([JSON.parse(process.argv[1])]); process.kill(process.pid, 'SIGKILL')`
       await freezeByHand('db')
-      const flags = ['--import', 'tsx', '--input-type=module', '-e', script]
+      const flags = [loadTypeScript, '--input-type=module', '-e', script]
       await once(spawn(process.execPath, [...flags, JSON.stringify(switchOf('db'))], { stdio: 'inherit' }), 'exit')
       await eventually('it is thawed', () => !isFrozen('db'))
     })

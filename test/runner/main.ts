@@ -4,6 +4,7 @@ import { availableParallelism, totalmem } from 'node:os'
 import { join, relative } from 'node:path'
 import { downloadNode } from '../../scripts/download-node.mjs'
 import { readArguments } from './arguments.js'
+import { compileSources } from './compile.mjs'
 import { Pool, type PoolOptions } from './pool.js'
 import { Progress } from './progress.js'
 import { formatSummary, hasPassed } from './result.js'
@@ -12,6 +13,7 @@ import { Resumption } from './resumption.js'
 import { runFailedAlone } from './second-run.js'
 import { knownNames, listJobs, needsRoot, root } from './suites.js'
 import { longestFirst, recordTimes } from './times.js'
+import { loadTypeScript } from '../support/typescript-loader.js'
 
 const {
   jobs: selected,
@@ -71,16 +73,17 @@ process.on('SIGINT', interrupt).on('SIGTERM', interrupt).on('SIGHUP', interrupt)
 // Nobody reads the output any more, as after `npm test | head`.
 process.stdout.on('error', () => interruptedAtMs ?? interrupt())
 
-/** The sweep has a process of its own, because Ctrl-C also ends the esbuild with which this one loads modules. */
+/** The sweep has a process of its own, because Ctrl-C also ends the esbuild with which this one may load modules. */
 function sweep(): void {
   const suites = new Set(jobs.flatMap((job) => (needsRoot(job) && 'suite' in job ? job.suite.name : [])))
   if (suites.size === 0) return
-  spawnSync(process.execPath, ['--import', 'tsx', 'test/runner/sweep-main.ts', ...suites], {
+  spawnSync(process.execPath, [loadTypeScript, 'test/runner/sweep-main.ts', ...suites], {
     cwd: root,
     stdio: 'inherit',
   })
 }
 
+compileSources()
 console.log(
   `Running ${jobs.length} files and checks, up to ${size} at once. Output and times: ${relative('.', resultsFolder)}`,
 )

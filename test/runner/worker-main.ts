@@ -7,6 +7,7 @@ import { setImmediate } from 'node:timers/promises'
 import Mocha from 'mocha'
 import { noCounts, type Counts } from './result.js'
 import type { CheckJob, Job, TestJob } from './suites.js'
+import { loadTypeScript } from '../support/typescript-loader.js'
 
 export type Order = { run: Job } | { abort: true } | { endWithinMs: number }
 /** Sent before each test and hook too, so that a crash loses no failure and the runner can say where it happened. */
@@ -21,7 +22,7 @@ const { endInTime } = createRequire(import.meta.url)('../../scripts/mocha-exit-g
 }
 
 // The programs that tests start with these arguments keep V8's usual heap.
-process.execArgv = ['--import', 'tsx']
+process.execArgv = [loadTypeScript]
 
 /** A test's timeout is meant for a machine of its own. In the pool it shares the CPUs. */
 const timeoutFactor = 4

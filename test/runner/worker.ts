@@ -4,6 +4,7 @@ import { delimiter, dirname, join } from 'node:path'
 import { noCounts, type Counts } from './result.js'
 import { root, type Job } from './suites.js'
 import type { Order, Report } from './worker-main.js'
+import { loadTypeScript } from '../support/typescript-loader.js'
 
 export interface WorkerOptions {
   node: string
@@ -50,7 +51,7 @@ export class Worker {
     if (options.node !== process.execPath) env['PATH'] = [dirname(options.node), env['PATH']].join(delimiter)
     // Linux shares CPU time among sessions first (sched(7), "autogroup"), and each daemon of a lab has its own. In one
     // session, all tests together would get no more than one daemon.
-    this.child = spawn(options.node, [...heapFlags, '--import', 'tsx', join(import.meta.dirname, 'worker-main.ts')], {
+    this.child = spawn(options.node, [...heapFlags, loadTypeScript, join(import.meta.dirname, 'worker-main.ts')], {
       cwd: root,
       env,
       stdio: ['ignore', this.log, this.log, 'ipc'],

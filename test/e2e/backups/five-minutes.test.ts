@@ -77,11 +77,11 @@ describe(`the only server, destroyed under a writer (LIVES_ON_MS=${livesOnMs})`,
   it('comes back on a bare host with all but the rows of its last five minutes', async () => {
     await sleep(Math.max(0, foundAtMs + livesOnMs - Date.now()))
     const lostAtMs = Date.now()
-    await powerCut(host)
+    await powerCut(lab, host)
     await load?.stop()
     const bare = lab.host(2)
     await bare.startDaemon()
-    await bare.run('skep', ['swarm', 'init', '--from', pathOf('recovery')], { timeoutMs: 500_000 })
+    await bare.runSkepOk(['swarm', 'init', '--from', pathOf('recovery')], { timeoutMs: 500_000 })
     const recovered = new Pgbench(lab.outside, { address: bare.ipv4, port: 5432 })
     recovered.acknowledged.push(...(load?.acknowledged ?? []))
     await recovered.assertIntact({ lostSinceMs: lostAtMs - incrementalEveryMs })

@@ -14,10 +14,10 @@ import { systemClock } from '#sys/system-clock.js'
 import { FakeDaemon, fakeDeps } from '../api/fake-backends.js'
 import { MemoryKeyValue } from '../cluster/memory-key-value.js'
 import { RegistryHost } from '../registries/registry-host.js'
+import { threadScriptOf } from '../typescript-loader.js'
 
 const program = new URL('../../../agent/engine/file-threads/program.ts', import.meta.url).href
-/** A thread needs its own loader for TypeScript. */
-const loader = `import('tsx/esm/api').then(({ register }) => { register(); return import(${JSON.stringify(program)}) })`
+const loader = threadScriptOf(program)
 
 /**
  * A daemon that builds with a real image store, and with `engine` in place of containers, which builds without commands

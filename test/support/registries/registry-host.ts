@@ -24,10 +24,10 @@ import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import { MemoryKeyValue } from '../cluster/memory-key-value.js'
+import { threadScriptOf } from '../typescript-loader.js'
 
 const scanProgram = new URL('../../../agent/engine/scan/program.ts', import.meta.url).href
-/** A thread needs its own loader for TypeScript. */
-const scanLoader = `import('tsx/esm/api').then(({ register }) => { register(); return import(${JSON.stringify(scanProgram)}) })`
+const scanLoader = threadScriptOf(scanProgram)
 const startScan = (work: ScanWork): Worker =>
   new Worker(scanLoader, { ...scanThreadOptions(scanProgram, work), eval: true })
 

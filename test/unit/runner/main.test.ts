@@ -9,6 +9,7 @@ import { readIfPresent } from '#sys/files.js'
 import { root } from '#test/runner/suites.js'
 import { eventually } from '#test/support/eventually.js'
 import { skipBecause } from '#test/support/skip.js'
+import { loadTypeScript } from '#test/support/typescript-loader.js'
 
 describe('the test runner', function () {
   this.timeout(120_000)
@@ -24,7 +25,7 @@ describe('the test runner', function () {
     writeFileSync(path, text)
     return path
   }
-  const command = ['--import', 'tsx', join(root, 'test/runner/main.ts')]
+  const command = [loadTypeScript, join(root, 'test/runner/main.ts')]
   const environment = (): NodeJS.ProcessEnv => ({ ...process.env, SKEP_SUITE_RESULTS: join(folder, 'results') })
   const run = async (
     args: string[],

@@ -1,10 +1,11 @@
 import { strict as assert } from 'node:assert'
 import { exec } from '#sys/exec.js'
 import { repositoryRoot } from '../../lab/lab-paths.js'
+import { loadTypeScript } from '#test/support/typescript-loader.js'
 
 /** Runs a module in a process of its own, because flags apply to the whole process. */
 const runModule = (source: string) =>
-  exec(process.execPath, ['--import', 'tsx', '--max-semi-space-size=32', '--input-type=module', '-e', source], {
+  exec(process.execPath, [loadTypeScript, '--max-semi-space-size=32', '--input-type=module', '-e', source], {
     cwd: repositoryRoot,
   })
 

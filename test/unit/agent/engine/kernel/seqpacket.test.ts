@@ -8,6 +8,7 @@ import { connectSeqpacket, type SeqpacketConnection } from '#engine/kernel/seqpa
 import { exec, execOk } from '#sys/exec.js'
 import { eventually } from '#test/support/eventually.js'
 import { PacketPeer } from '#test/support/packet-sockets.js'
+import { loadTypeScript } from '#test/support/typescript-loader.js'
 
 describe('a seqpacket connection', () => {
   let folder: string
@@ -136,7 +137,7 @@ describe('a seqpacket connection', () => {
         packet: (data) => void connection.write(data),
         closed: () => openSync(process.argv[2], 'r+'),
       })`
-    const words = ['--import', 'tsx', '--input-type=module', '-e', script, join(folder, 'attach'), pipe]
+    const words = [loadTypeScript, '--input-type=module', '-e', script, join(folder, 'attach'), pipe]
     const env = { ...process.env, UV_THREADPOOL_SIZE: '4' }
     const stop = new AbortController()
     closers.push(() => stop.abort())
@@ -159,7 +160,7 @@ describe('a seqpacket connection', () => {
         const { connectSeqpacket } = await import('#engine/kernel/seqpacket.js')
         const connection = await connectSeqpacket(process.argv[1], { packet() {}, closed() {} })
         setTimeout(() => ${ending}, 50)`
-      const words = ['--import', 'tsx', '--input-type=module', '-e', script, join(folder, 'attach')]
+      const words = [loadTypeScript, '--input-type=module', '-e', script, join(folder, 'attach')]
       const { code, stderr } = await exec(process.execPath, words, { signal: AbortSignal.timeout(20_000) })
       assert.equal(code, 0, stderr)
     })

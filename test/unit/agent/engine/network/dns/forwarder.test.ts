@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { execOk } from '#sys/exec.js'
+import { loadTypeScript } from '#test/support/typescript-loader.js'
 
 const queries = 20_000
 /** It runs in its own process, where no other test changes the heap. No socket opens, so each query ends at once. */
@@ -21,7 +22,7 @@ container.abort()`
 
 describe("a container's forwarded DNS queries", () => {
   it('leave nothing in memory while it runs', async () => {
-    const flags = ['--import=tsx', '--expose-gc', '--input-type=module']
+    const flags = [loadTypeScript, '--expose-gc', '--input-type=module']
     const bytesEach = Number.parseInt(await execOk(process.execPath, [...flags, '-e', program]), 10) / queries
     assert.ok(bytesEach < 30, `each query has left ${bytesEach} bytes`)
   })
