@@ -16,7 +16,7 @@ const pollMs = 200
 export const handoverMaxMs = copyMaxMs + 2 * silenceMaxMs
 
 export interface HandoverDeps {
-  session: Pick<Session, 'describeAgain' | 'dispatcher'>
+  session: Pick<Session, 'describeAgain' | 'dispatcher' | 'announcePowerOff'>
   /** Whether a volume of this node has a standby copy. */
   hasCopies: boolean
   /** Whether a task is killed soon after the session has ended. */
@@ -61,7 +61,7 @@ export class HostHandover {
       const answer = await askLeader(session, Math.min(leftMs, briefSilenceMaxMs))
       if (answer?.hostStopId === id) {
         known = answer
-        if (answer.volumes.length === 0 && !answer.isNeeded) return
+        if (answer.volumes.length === 0 && !answer.isNeeded) return this.leave(deps)
         if (answer.volumes.length > 0 && !this.hostStop?.hasStoppedContainers) {
           log.info('stopping the containers, for a last copy of their volumes', { volumes: answer.volumes })
           if (!(await deps.stopContainers())) return warnOfNoCopy(log, known)
@@ -73,6 +73,12 @@ export class HostHandover {
       }
       await delay(clock, pollMs)
     }
+  }
+
+  /** The tasks are stopped, and would otherwise wait until the node has missed its heartbeats. */
+  private async leave({ session, log }: HandoverDeps): Promise<void> {
+    if (!this.hostStop?.hasStoppedContainers) return
+    await session.announcePowerOff().catch((err: unknown) => log.warn('cannot report that this host is off', { err }))
   }
 }
 

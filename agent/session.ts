@@ -114,6 +114,8 @@ export class Session {
   private attempt: { address: string | undefined; restart: AbortController } | undefined
   /** No further session will start. */
   private over = false
+  /** Set once the present session is the last. */
+  private powersOff = false
   private readonly deliveries = new Sequencer()
   /** The manager of the last session. `left` is aborted when a session begins with another. */
   private last: { address: string; left: AbortController } | undefined
@@ -277,13 +279,20 @@ export class Session {
     }
   }
 
+  /** Lets the managers count the node as down at once. It gets no further session, which would take that back. */
+  async announcePowerOff(): Promise<void> {
+    this.powersOff = true
+    const request = { sessionId: this.sessionId, powersOff: true }
+    await this.dispatcher().heartbeat(request, { timeoutMs: shutdownNoticeTimeoutMs })
+  }
+
   /** Keeps a session open until the signal is aborted. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, log, identity } = this.deps
     // The managers read the role from the certificate at the start of a session.
     const stop = identity.onRole(() => this.refresh())
     try {
-      while (!signal.aborted) {
+      while (!signal.aborted && !this.powersOff) {
         const address = this.next.takeAddress()
         const restart = new AbortController()
         this.attempt = { address, restart }
@@ -294,7 +303,7 @@ export class Session {
           if (this.restoredAddresses.has(address)) throw restoredSwarmError(address)
           await this.once(address, [signal, restart.signal], () => this.next.pace.reset())
         } catch (thrown) {
-          if (signal.aborted) return
+          if (signal.aborted || this.powersOff) return
           if (restart.signal.aborted) {
             if (this.current.connected) this.next.address ??= address
             continue

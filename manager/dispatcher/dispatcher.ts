@@ -264,7 +264,7 @@ export class Dispatcher {
   }
 
   private async heartbeat(
-    { sessionId, goodbye, findingsDigest, leases }: HeartbeatRequest,
+    { sessionId, goodbye, powersOff, findingsDigest, leases }: HeartbeatRequest,
     call: CallContext,
   ): Promise<HeartbeatResponse> {
     const session = this.recordContact(call, sessionId)
@@ -273,7 +273,8 @@ export class Dispatcher {
     this.networkTables.recordContact(nodeId)
     const view = this.deps.store.view()
     const { periodMs, waitMs } = this.liveness.onHeartbeat(nodeId)
-    if (goodbye) await this.liveness.beginGrace(nodeId)
+    if (powersOff) await this.liveness.markOff(nodeId)
+    else if (goodbye) await this.liveness.beginGrace(nodeId)
     else if (isUnreachable(view.get('node', nodeId))) this.ignoreLoss(this.markReachable(nodeId))
     const granted = leases && { leases: { taskIds: await this.leases.grant(nodeId, leases.taskIds) } }
     return { periodMs, waitMs, ...pacingOf(view), ...granted }

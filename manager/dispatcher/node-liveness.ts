@@ -185,6 +185,12 @@ export class NodeLiveness {
     await this.deps.updates.markRestarting(nodeId)
   }
 
+  /** The node's host has handed its data over, and shuts down. */
+  markOff(nodeId: string): Promise<void> {
+    this.deps.log.info('node is down: its host shuts down', { node: nodeId })
+    return this.markDown(nodeId, 'its host shuts down', 'the host was shut down')
+  }
+
   /** Every node has to connect to this leader within a limited time. */
   private awaitNodes(tx: ReadTx): void {
     const graceMs =
@@ -215,14 +221,17 @@ export class NodeLiveness {
   private expire(nodeId: string): void {
     const state = this.deps.store.view().get('node', nodeId)?.status.state
     if (state === undefined || !this.isRunning) return
-    this.restarting.forget(nodeId)
-    this.silentHosts.forget(nodeId)
     this.deps.log.warn('node is down: it missed its heartbeats', { node: nodeId })
-    this.deps.sessions.end(nodeId, notFound(`the session of node ${nodeId} ended: its heartbeats were missed`))
+    void this.markDown(nodeId, 'its heartbeats were missed', `heartbeat failure for node in "${state}" state`)
+  }
+
+  /** Never rejects: a write that has failed is repeated. */
+  private markDown(nodeId: string, cause: string, message: string): Promise<void> {
+    this.forget(nodeId)
+    this.deps.sessions.end(nodeId, notFound(`the session of node ${nodeId} ended: ${cause}`))
     this.downUntil.set(nodeId, this.deps.clock.monotonicMs() + defaults.orphanAfterMs)
     this.deps.onGone(nodeId)
-    const written = this.deps.updates.down(nodeId, `heartbeat failure for node in "${state}" state`)
-    written.catch((thrown: unknown) => {
+    return this.deps.updates.down(nodeId, message).catch((thrown: unknown) => {
       if (!this.isRunning || this.deps.sessions.has(nodeId)) return
       this.deps.log.warn('cannot record that a node is down', { node: nodeId, err: thrown })
       this.heartbeats.expect(nodeId, 0)

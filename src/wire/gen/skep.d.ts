@@ -39124,6 +39124,9 @@ export namespace skep {
             /** HeartbeatRequest findingsDigest. */
             findingsDigest?: (number|null);
 
+            /** HeartbeatRequest powersOff. */
+            powersOff?: (boolean|null);
+
             /** HeartbeatRequest leases. */
             leases?: (skep.v1.TaskLeases.$Properties|null);
 
@@ -39167,6 +39170,9 @@ export namespace skep {
 
                 /** HeartbeatRequest findingsDigest */
                 findingsDigest?: (number|null);
+
+                /** HeartbeatRequest powersOff */
+                powersOff?: (boolean|null);
 
                 /** HeartbeatRequest leases */
                 leases?: (skep.v1.TaskLeases.$Properties|null);

@@ -60584,6 +60584,7 @@ export const skep = $root.skep = (() => {
             HeartbeatRequest.prototype.sessionId = "";
             HeartbeatRequest.prototype.goodbye = null;
             HeartbeatRequest.prototype.findingsDigest = null;
+            HeartbeatRequest.prototype.powersOff = null;
             HeartbeatRequest.prototype.leases = null;
 
             let $oneOfFields;
@@ -60597,6 +60598,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(HeartbeatRequest.prototype, "_findingsDigest", {
                 get: $util.oneOfGetter($oneOfFields = ["findingsDigest"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(HeartbeatRequest.prototype, "_powersOff", {
+                get: $util.oneOfGetter($oneOfFields = ["powersOff"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -60619,6 +60626,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(24).uint32(message.findingsDigest);
                 if (message.leases != null)
                     $root.skep.v1.TaskLeases.encode(message.leases, writer.uint32(82).fork(), _depth + 1).ldelim();
+                if (message.powersOff != null)
+                    writer.uint32(88).bool(message.powersOff);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -60673,6 +60682,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.findingsDigest = reader.uint32();
                             message._findingsDigest = "findingsDigest";
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            message.powersOff = reader.bool();
+                            message._powersOff = "powersOff";
                             continue;
                         }
                     case 10: {

@@ -71,6 +71,8 @@ export interface HeartbeatRequest {
   sessionId: string
   /** The daemon stops, and its tasks keep running. */
   goodbye?: boolean
+  /** The host shuts down, has handed its data over, and will ask for no other session. */
+  powersOff?: boolean
   /** See `digestOfFindings`. */
   findingsDigest?: number
   /** The tasks whose leases the node wants renewed. */

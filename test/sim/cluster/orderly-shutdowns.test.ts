@@ -124,10 +124,10 @@ for (let seed = 1; seed <= seedCount; seed++)
     this.timeout(lifeTimeoutMs)
 
     for (const place of ['follower', 'leader'] as const)
-      it(`hands its last writes over as a ${place}, and the database goes on elsewhere without waiting for the fence`, async () => {
+      it(`hands its last writes over as a ${place}, and the database goes on elsewhere without waiting for the fence or a heartbeat`, async () => {
         using swarm = await new Swarm(seed).start(place)
         await swarm.finish(swarm.home.powerOffInOrder())
-        assert.notEqual(await swarm.assertRunsWithAllWrites(45_000), swarm.home)
+        assert.notEqual(await swarm.assertRunsWithAllWrites(8_000), swarm.home)
         assert.deepEqual(swarm.moves.map(lostSecondsOf), [0])
       })
 
@@ -196,9 +196,13 @@ for (let seed = 1; seed <= seedCount; seed++)
 
     it('fails over after a later power cut like any other host', async () => {
       using swarm = await new Swarm(seed).start()
+      const labels = { [rebootLabel]: formatRebootMark({ startedAtMs: 0, restore: 'active' }) }
+      await swarm.changeNodes([swarm.home], { availability: 'pause', labels })
       await swarm.finish(swarm.home.powerOffInOrder())
       swarm.home.start()
-      assert.equal(await swarm.assertRunsWithAllWrites(60_000), swarm.home)
+      await swarm.cluster.run(15_000)
+      await swarm.changeNodes([swarm.home], { availability: 'active', labels: {} })
+      assert.equal(await swarm.assertRunsWithAllWrites(45_000), swarm.home)
       await swarm.cluster.run(5_000)
       swarm.home.kill(true)
       await swarm.cluster.until('the database runs elsewhere', longMs, () => swarm.runsOn !== undefined)
