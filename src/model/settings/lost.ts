@@ -1,3 +1,4 @@
+import { listFailoverMounts } from '../data/failover.js'
 import type { ServiceSpec } from '../service.js'
 import { howToSet, labelInFile } from './advice.js'
 import { valueOf, type Setting } from './setting.js'
@@ -13,7 +14,10 @@ export function lostSettings(old: ServiceSpec, next: ServiceSpec, isFromFile = f
   const sentences = settings.flatMap((setting) => {
     if (!setting.lost) return []
     const nextLabels = labelsWith(setting, after)
-    return [...labelsWith(setting, before)].flatMap(([volume, labels]) =>
+    const ending = [...labelsWith(setting, before)].filter(
+      ([volume]) => setting !== volumeSettings.copies || !isCopiedByKey(next, volume),
+    )
+    return ending.flatMap(([volume, labels]) =>
       (setting.lost?.(valueOf(setting, labels), valueOf(setting, nextLabels.get(volume)), labels) ?? []).map(
         (what) => `${what}${volume === undefined ? '' : ` of volume ${volume}`}. ${howToKeep(setting, isOnlyInFile)}`,
       ),
@@ -31,9 +35,15 @@ export function volumeProtectionsOf(spec: ServiceSpec): string[] {
 
 /** The copies that a volume has with `old` and lacks with `next`, such as `the standby copy`. */
 export function lostProtectionsOf(old: ServiceSpec, next: ServiceSpec | undefined, volume: string): string[] {
+  if (next && isCopiedByKey(next, volume)) return []
   const { copies } = volumeSettings
   const [before, after] = [old, next].map((spec) => spec && labelsWith(copies, labelSetsOf(spec)).get(volume))
   return (before && copies.lost?.(valueOf(copies, before), valueOf(copies, after), before)) ?? []
+}
+
+/** With `x-failover`, a volume needs no label for its standby copy. */
+function isCopiedByKey(spec: ServiceSpec, volume: string | undefined): boolean {
+  return listFailoverMounts(spec).some(({ source }) => source === volume)
 }
 
 /** By the names of volumes. Of several mounts of a volume, one with the label counts. */

@@ -219,6 +219,13 @@ describe('the admission of specs', () => {
       assert.match((await update('db', mounting({}))).warnings?.join() ?? '', /loses the standby copy of volume data/)
     })
 
+    it('does not warn of a standby copy that x-failover keeps', async () => {
+      const labels = { 'skep.failover': 'manual' }
+      const labelled = mounting({ 'skep.copies': '2', 'skep.copy-every': '10s' })
+      await daemon.control.createService(serviceSpec('db', { ...labelled, labels }))
+      assert.doesNotMatch((await update('db', mounting({}))).warnings?.join() ?? '', /loses/)
+    })
+
     it('warns of a route that loses its password or its list of clients', async () => {
       await succeed('secret create users -', `ann:$2y$05$${'a'.repeat(53)}`)
       await create('--name web --http "a.test=80 basic-auth=users allow=10.0.0.0/8"')
