@@ -112,6 +112,7 @@ export class Session {
   private readonly answering = new Set<Promise<void>>()
   /** The current session, or the attempt to begin one. */
   private attempt: { address: string | undefined; restart: AbortController } | undefined
+  private isRefusedAsRemoved = false
   /** No further session will start. */
   private over = false
   /** Set once the present session is the last. */
@@ -141,6 +142,11 @@ export class Session {
     if (this.current.connected) return true
     if (this.lostAtMs === undefined) return false
     return this.deps.clock.monotonicMs() - this.lostAtMs < reconnectGraceMs + this.next.pace.spreadMs
+  }
+
+  /** Whether a manager has said so since the last session. The next attempt may go to another, which is only away. */
+  get wasRemoved(): boolean {
+    return this.isRefusedAsRemoved
   }
 
   /** Tells the leader that this node's description has changed. */
@@ -324,6 +330,7 @@ export class Session {
   }
 
   private recordFailure(thrown: unknown): void {
+    this.isRefusedAsRemoved ||= errorCodeOf(thrown) === 'node-removed'
     // `forbidden` says nothing about this node: the leader also answers so to a demoted manager that forwards a call.
     if (kindOf(thrown) === 'unauthorized') this.lostAtMs = undefined
     else if (this.current.connected) this.lostAtMs = this.deps.clock.monotonicMs()
@@ -342,6 +349,7 @@ export class Session {
       begun()
       this.deps.managers.recordSuccess(address)
       this.current = { connected: true, manager: address }
+      this.isRefusedAsRemoved = false
       if (this.last?.address !== address) {
         this.last?.left.abort(new StatusError('cancelled', 'this node has changed its manager'))
         this.last = { address, left: new AbortController() }

@@ -56,6 +56,8 @@ export const errorCodes = [
   'secret-kept',
   /** The node has no session with the managers, or lost it before it answered. */
   'no-session',
+  /** The caller is a node that was removed from the swarm. */
+  'node-removed',
   /** The node has not answered a question in time. */
   'late-answer',
   /** The node has no record of the volume's move. */

@@ -171,8 +171,9 @@ export class Doctor {
     const manager = swarm.membership?.manager
     const own = await this.examine(manager ? 'services' : undefined)
     if (!manager) return { Hosts: [swarm.membership ? this.reviewOnWorker(own) : own], Between: [] }
-    // A manager that is locked out has no leader, and its own finding says why.
-    if (swarm.membership?.wayBack.lockout && !manager.hasLeader) return { Hosts: [own], Between: [] }
+    // A manager that is locked out or was removed has no leader, and its own finding says why.
+    const isShutOut = swarm.membership?.wayBack.lockout || swarm.membership?.session.wasRemoved
+    if (isShutOut && !manager.hasLeader) return { Hosts: [own], Between: [] }
     const {
       store,
       raft,
@@ -343,7 +344,14 @@ export class Doctor {
         )
       const { state } = membership.session
       const dateFault = membership.findDateFault()
-      if (!state.connected && !lockout)
+      if (membership.session.wasRemoved && !lockout)
+        findings.push(
+          membershipProblem(
+            'This node was removed from its swarm.',
+            'Run "skep swarm leave --force" here, which keeps the volumes. Then the host can join again.',
+          ),
+        )
+      else if (!state.connected && !lockout)
         findings.push(
           membershipProblem(
             `This node cannot reach the leader. ${dateFault?.cause ?? asSentence(state.error)}`,

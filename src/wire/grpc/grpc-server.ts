@@ -335,6 +335,7 @@ export class GrpcServer implements AsyncDisposable {
     throw new StatusError(
       'unauthorized',
       `node ${caller.nodeId} was removed from the swarm: leave with --force and join again`,
+      { errorCode: 'node-removed' },
     )
   }
 
