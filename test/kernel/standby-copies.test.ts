@@ -104,6 +104,24 @@ describe('a standby copy on its nodes', function () {
     assert.deepEqual(volumes.map(read), [content, content])
   }
 
+  it('needs only the differences on a node with an old copy, and leaves the dropped writes there', async () => {
+    const table = randomBytes(4 * 1024 ** 2)
+    await standby.volumes.ensure({ name: 'data' })
+    for (const node of [primary, standby]) writeFileSync(pathOf(node, 'data', 'table'), table)
+    writeFileSync(pathOf(standby, 'data', 'dropped'), 'honey')
+    await standby.finish({ step: 'supersede', moveId: 'failover0001', volumes: ['data'], ageMs: 0 })
+    writeFileSync(pathOf(primary, 'data', 'table'), 'later', { flag: 'r+' })
+    let receivedBytes = 0
+    standby.onReceived = (bytes) => (receivedBytes += bytes)
+    await copy()
+    assert.ok(receivedBytes < table.length / 20, `${receivedBytes} bytes have come`)
+    await assertPromotes('one')
+    assert.deepEqual(readdirSync(standby.volumes.folder('data')).sort(), ['file', 'table'])
+    assert.ok(readFileSync(pathOf(standby, 'data', 'table')).equals(readFileSync(pathOf(primary, 'data', 'table'))))
+    assert.ok(readFileSync(pathOf(standby, 'data.old-failover0001', 'table')).equals(table))
+    assert.equal(readFileSync(pathOf(standby, 'data.old-failover0001', 'dropped'), 'utf8'), 'honey')
+  })
+
   for (const next of ['round', 'end of the copies'])
     it(`keeps the copy from before a loss of content aside at the next ${next}`, async () => {
       const rows = 'row\n'.repeat(10_000)

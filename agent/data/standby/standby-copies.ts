@@ -8,12 +8,14 @@ import { removeCopies, removeOtherCopies } from '#engine/volume/capture/subvolum
 import { paceForDisk, type OnBytes } from '#engine/volume/disk-pace.js'
 import { hasRoom, makeRoom, NoRoomError, watchRoom, type Claim } from '#engine/volume/room.js'
 import { checkRsync } from '#engine/volume/rsync.js'
-import { canClone } from '#engine/volume/tree-clone.js'
+import { canClone, cloneTree } from '#engine/volume/tree-clone.js'
+import { copyTreeAtPace } from '#engine/volume/tree-copy.js'
 import { isEmptyFolder, measureTree, quickInodesMax, sumSizes, type TreeSize } from '#engine/volume/tree-size.js'
 import { removalKeptForMs } from '#model/backups/stack-snapshot.js'
 import { asideName, keptAsideLabel } from '#model/data/kept-volume.js'
 import type { StandbyReport, VolumeMark } from '#model/data/volume-standby-steps.js'
 import { digestSmallVolumes } from './adoption-digests.js'
+import { findFormerVolume } from './former-volume.js'
 import { SpareVolume } from './spare-volume.js'
 import {
   momentService,
@@ -282,17 +284,44 @@ export class StandbyCopies {
     await makeRoom(this.pathOf(), added, this.claim)
     const onBytes = this.newPace(signal) ?? (() => undefined)
     for (const volume of details) {
+      const isSeeded = await this.seedFromFormer(volume, canShare, signal)
       const request: MomentRequest = { standbyId: this.id, roundId, volume: volume.name }
       await this.spareOf(volume.name).receive(volume, {
         folder: this.pathOf(spare, volume.name, '_data'),
         snapshots: this.pathOf(receivedFolder, volume.name),
-        wantsWholeSnapshot: await hasRoom(this.pathOf(), volume),
+        wantsWholeSnapshot: !isSeeded && (await hasRoom(this.pathOf(), volume)),
         isExact: true,
         open: (copy) =>
           peers.open({ nodeId: primaryId, service: momentService, request: { ...request, ...copy } }, signal),
         onBytes,
         signal,
       })
+    }
+  }
+
+  /**
+   * A node that returns after a failover has nearly all the data, so only the differences have to come. Its old copy is only
+   * read, because it has the dropped writes. The pass that follows compares everything, so any seed is safe.
+   */
+  private async seedFromFormer(volume: CopyDetails, canShare: boolean, signal: AbortSignal): Promise<boolean> {
+    const { volumes, environment, log } = this.deps
+    const folder = this.pathOf(this.spare, volume.name, '_data')
+    const former = existsSync(folder) ? undefined : findFormerVolume(volumes, volume)
+    if (former === undefined) return false
+    try {
+      // Room has been made for the volume twice.
+      if ((await measureTree(former, environment, signal)).bytes > 2 * volume.bytes) return false
+      const pace = canShare ? undefined : this.newPace(signal)
+      if (pace) await copyTreeAtPace(former, { folder, isExact: false, environment, signal }, pace)
+      else await cloneTree(former, folder, environment, signal)
+      return true
+    } catch (err) {
+      signal.throwIfAborted()
+      await this.remove(this.spare, volume.name)
+      // It was set aside meanwhile.
+      if (findFormerVolume(volumes, volume) !== former) return this.seedFromFormer(volume, canShare, signal)
+      log.warn('cannot begin a standby copy with the old copy of its volume: receiving all of it', { former, err })
+      return false
     }
   }
 

@@ -1,8 +1,10 @@
+import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import { hasEnded } from '#model/data/volume-move.js'
-import type { VolumeStandby } from '#model/data/volume-standby.js'
+import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { deepEqual } from '#model/schema/equality.js'
-import { NodeState, nodeName, type Node } from '#model/node.js'
+import { isNodeFlapping } from '#model/hosts/outages.js'
+import { Availability, diskObstacleOf, NodeState, nodeName, type Node } from '#model/node.js'
 import { chooseStandby, mayStay, type WantedStandby } from './plan.js'
 import { couldTakeOver } from './takeover.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
@@ -37,7 +39,7 @@ export function clearOverrun(tx: WriteTx, id: string): void {
  */
 export function recordWanted(
   tx: WriteTx,
-  ids: IdSource,
+  { ids, clock }: { ids: IdSource; clock: Clock },
   wanted: WantedStandby,
   takenIds: (id: string) => boolean,
   avoidedIds: (id: string) => readonly string[],
@@ -70,7 +72,7 @@ export function recordWanted(
     ...((isPaced || record.isPaced) && { isPaced }),
     ...((isDefault || record.isDefault) && { isDefault }),
     ...noteRestore(tx, wanted, record),
-    ...decideTarget(tx, wanted, record, avoidedIds(id)),
+    ...decideTarget(tx, wanted, record, avoidedIds(id), clock.nowMs()),
   }))
   return id
 }
@@ -88,13 +90,15 @@ function decideTarget(
   wanted: WantedStandby,
   record: VolumeStandby,
   avoidedIds: readonly string[],
+  nowMs: number,
 ): Partial<VolumeStandby> {
   const none = { targetId: '' as const, targetName: '' }
   if (wanted.problem !== '') return { ...none, error: wanted.problem }
   const primary = tx.get('node', record.primaryId)
   if (primary?.status.state !== NodeState.ready) return {}
-  // A node with the last good copy needs only the changes, so it takes over from one that still gets its first copy.
-  const usable = [...new Set([record.last?.nodeId ?? '', record.targetId])]
+  // A node with the last good copy, or the data from before a failover, needs only the changes. So it takes over from one
+  // that still gets its first copy.
+  const usable = [...new Set([goodCopyOf(record)?.nodeId ?? findReturnedNode(tx, record, nowMs), record.targetId])]
     .map((id) => tx.get('node', id))
     .filter((node) => mayStay(tx, wanted, node))
   const isMoving = record.volumes.some((name) => !tx.movesOfVolume(name).every(hasEnded))
@@ -118,6 +122,18 @@ function decideTarget(
     holderIds: [...new Set([...record.holderIds, target.id])],
     ...(record.targetId === '' && { error: '' }),
   }
+}
+
+/** The node from which the volumes have last failed over, if it is back and well. Otherwise empty. */
+function findReturnedNode(tx: ReadTx, { volumes, primaryId }: VolumeStandby, nowMs: number): string {
+  const failover = volumes
+    .flatMap((name) => tx.movesOfVolume(name))
+    .filter(({ takeover, phase, targetId }) => takeover && phase === 'done' && targetId === primaryId)
+    .sort((a, b) => a.meta.createdAtMs - b.meta.createdAtMs)
+    .at(-1)
+  const node = failover && tx.get('node', failover.sourceId)
+  if (node?.status.state !== NodeState.ready || node.spec.availability !== Availability.active) return ''
+  return diskObstacleOf(node) === undefined && !isNodeFlapping(node, nowMs) ? node.id : ''
 }
 
 /**

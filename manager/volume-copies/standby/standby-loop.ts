@@ -216,7 +216,7 @@ class StandbyLoop implements LoopHandler {
   }
 
   private async plan(): Promise<void> {
-    const { store, clock, ids } = this.deps
+    const { store, clock } = this.deps
     const view = store.view()
     const defaultInMs = this.silentIds.size > 0 ? nextDefaultCopyInMs(view, clock.nowMs()) : Infinity
     this.planAtMs = clock.monotonicMs() + defaultInMs
@@ -231,7 +231,7 @@ class StandbyLoop implements LoopHandler {
       if (isOutdated(tx, wanted.group.volumes)) return
       const isTaken = (id: string): boolean => (owners.get(id) ?? wanted) !== wanted
       owners.set(
-        recordWanted(tx, ids, wanted, isTaken, (id) => this.avoided.get(id) ?? []),
+        recordWanted(tx, this.deps, wanted, isTaken, (id) => this.avoided.get(id) ?? []),
         wanted,
       )
     })

@@ -46,6 +46,28 @@ describe('the standby copy of a stack that says nothing', function () {
     for (const name of ['db', 'web']) assert.ok(standby.swarm.nodesOf(name).includes('n2'))
   })
 
+  it('goes to the node that returns after a failover, unless another has all of it by then', async () => {
+    await deploy()
+    await standby.setState('n1', 'down')
+    await standby.pass(5_000)
+    standby.stalled.add('receive')
+    await standby.swarm.control.promoteVolume({ volume: 'data' })
+    await standby.pass(10_000)
+    assert.deepEqual([standby.record.primaryId, standby.record.targetId], ['n2', 'n3'])
+    await standby.setState('n1', 'ready')
+    await standby.pass(2_000)
+    standby.stalled.clear()
+    await standby.pass(10_000)
+    assert.deepEqual([standby.holders, standby.record.holderIds], [['n1'], ['n1']])
+
+    await standby.setState('n2', 'down')
+    await standby.swarm.control.promoteVolume({ volume: 'data' })
+    await standby.pass(10_000)
+    await standby.setState('n2', 'ready')
+    await standby.pass(10_000)
+    assert.deepEqual([standby.holders, standby.record.targetId], [['n3'], 'n3'])
+  })
+
   it('wakes the leader only when something is due', async () => {
     const countRuns = async (): Promise<number> => {
       const before = standby.loopRuns
