@@ -262,6 +262,7 @@ export class LocalAgent implements AgentSide, Disposable {
       ...deps,
       peers: this.peers,
       answers: this.answers,
+      isCutOff: () => this.contact.isCutOffFor(0),
       worker: () => this.worker,
       swarm: () => this.swarm,
     })

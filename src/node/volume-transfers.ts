@@ -15,6 +15,7 @@ export interface VolumeTransfersDeps {
   config: AgentSettings
   peers: Peers
   isTask(taskId: string): boolean
+  isCutOff(): boolean
   clock: Clock
   log: Logger
 }
@@ -46,6 +47,7 @@ export class VolumeTransfers {
       moments: deps.moments,
       records: deps.parts.db.bucket('volume-standbys'),
       runningUsers,
+      isCutOff: () => deps.isCutOff(),
       onAdopted: (volumes) => this.moves.departures.forget(volumes),
       peers: deps.peers,
       environment: process.env,

@@ -104,6 +104,50 @@ describe('a standby copy on its nodes', function () {
     assert.deepEqual(volumes.map(read), [content, content])
   }
 
+  describe('whose primary is cut off', () => {
+    async function takeLast(node = standby, names = volumes): Promise<StandbyReport> {
+      const round = { standbyId, roundId: `round${++rounds}` }
+      await node.finishStandbyStep({ ...round, step: 'prepare' })
+      return node.finishStandbyStep({ ...round, step: 'takeLast', primaryId: 'primary', volumes: names })
+    }
+
+    beforeEach(async () => {
+      await copy()
+      primary.isCutOff = true
+      writeAll('two')
+    })
+
+    it('gets a last moment, once the writers have stopped', async () => {
+      let lookCount = 0
+      primary.running.get = () => (++lookCount < 5 ? [{ name: 'db', isTask: true }] : [])
+      const taken = takeLast()
+      await eventually('it waits for the writer', () => lookCount > 0)
+      writeAll('last')
+      await eventually('the writer stops', () => clock.advance(100).then(() => lookCount >= 5))
+      assert.ok(((await taken).afterMs ?? 0) >= 400)
+      await assertPromotes('last')
+    })
+
+    it('is promoted whole if the last one is not complete by then', async () => {
+      writeFileSync(pathOf(primary, 'logs', 'large'), randomBytes(2 * 1024 ** 2))
+      let promoted: Promise<void> | undefined
+      standby.onReceived = (bytes) => void (promoted ??= bytes > 10_000 ? assertPromotes('one') : undefined)
+      await assert.rejects(takeLast())
+      await promoted
+      assert.deepEqual(readdirSync(standby.volumes.folder('logs')), ['file'])
+    })
+
+    it('goes to no other node, has no other volume, and is refused with a manager', async () => {
+      const other = await new MoveNode('other', join(root, 'other'), swarm, clock).start()
+      await assert.rejects(takeLast(other), { kind: 'forbidden' })
+      await primary.volumes.ensure({ name: 'secrets' })
+      await assert.rejects(takeLast(standby, ['secrets']), { kind: 'forbidden' })
+      primary.isCutOff = false
+      await assert.rejects(takeLast(), { kind: 'conflict' })
+      await assertPromotes('one')
+    })
+  })
+
   it('needs only the differences on a node with an old copy, and leaves the dropped writes there', async () => {
     const table = randomBytes(4 * 1024 ** 2)
     await standby.volumes.ensure({ name: 'data' })

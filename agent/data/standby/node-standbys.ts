@@ -11,8 +11,16 @@ import { stepAnswerWithinMs } from '#model/data/volume-move-steps.js'
 import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
 import { count, flag, fraction, listOf, mapOf, shape, text } from '#model/schema/json-check.js'
 import { answerWaitMaxMs } from '#model/questions/question.js'
+import type { PeerCall } from '#wire/peer/peers.js'
+import { LastMoments, withLastMoment } from './last-moments.js'
 import { StandbyCopies, standbyFolder } from './standby-copies.js'
-import { momentService, originalsService, type CopyDetails, type StandbyDeps } from './standby-deps.js'
+import {
+  lastMomentService,
+  momentService,
+  originalsService,
+  type CopyDetails,
+  type StandbyDeps,
+} from './standby-deps.js'
 import { StandbySource } from './standby-source.js'
 
 const copyDetails = listOf(
@@ -57,6 +65,11 @@ export class NodeStandbys {
     this.source = new StandbySource(deps)
     deps.peers.serve(momentService, (call) => this.source.serve(call))
     deps.peers.serve(originalsService, (call) => this.source.confirmOriginals(call))
+    const last = new LastMoments(deps, this.source, (step) => this.runStep(step))
+    deps.peers.serve(
+      lastMomentService,
+      Object.assign((call: PeerCall) => last.serve(call), { checksCaller: true }),
+    )
     this.yielding = new YieldingCopies(deps, () => this.listYielding())
   }
 
@@ -141,6 +154,7 @@ export class NodeStandbys {
     if (step.step === 'capture') return this.source.capture(step, signal)
     if (step.step === 'release') return this.source.release(standbyId, step.roundId).then(() => ({}))
     const copies = this.copiesOf(standbyId)
+    if (step.step === 'takeLast') return this.takeLast(step, copies, signal)
     if (step.step === 'prepare') {
       copies.isDefault = step.isDefault === true
       await copies.prepare(step.roundId, signal)
@@ -154,6 +168,23 @@ export class NodeStandbys {
     const mismatch = copies.describeMismatch()
     const stamps = step.step === 'prepare' && this.listStamps(standbyId)
     return { kept: copies.listKept(), ...stamps, ...(mismatch !== undefined && { mismatch }) }
+  }
+
+  private async takeLast(
+    step: StandbyStep & { step: 'takeLast' },
+    copies: StandbyCopies,
+    signal: AbortSignal,
+  ): Promise<Result> {
+    const receive = ({ afterMs = 0, details }: StandbyReport): Promise<void> =>
+      copies.receive({ ...step, afterMs, details: readDetails(details), originals: [], isCutOff: true }, signal)
+    const { afterMs = 0, stamp } = await withLastMoment(
+      this.deps,
+      step,
+      this.listStamps(step.standbyId),
+      receive,
+      signal,
+    )
+    return { afterMs, ...(stamp !== undefined && { stamp }) }
   }
 
   /** The copies that only save work come before those that outlive a host. */

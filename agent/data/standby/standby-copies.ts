@@ -18,6 +18,7 @@ import { digestSmallVolumes } from './adoption-digests.js'
 import { findFormerVolume } from './former-volume.js'
 import { SpareVolume } from './spare-volume.js'
 import {
+  lastMomentService,
   momentService,
   originalsService,
   type CopyDetails,
@@ -44,6 +45,8 @@ export interface Incoming {
   details: CopyDetails[]
   originals: readonly VolumeMark[]
   acceptsEmpty?: boolean
+  /** The primary has no manager. */
+  isCutOff?: boolean
 }
 
 /**
@@ -269,7 +272,7 @@ export class StandbyCopies {
   }
 
   private async receiveAll(
-    { roundId, primaryId, details }: Incoming,
+    { roundId, primaryId, details, isCutOff }: Incoming,
     canShare: boolean,
     signal: AbortSignal,
   ): Promise<void> {
@@ -282,6 +285,10 @@ export class StandbyCopies {
     const count = canShare || this.record.good ? 1 : 2
     const added = { bytes: count * wanted.bytes - present.bytes, inodes: count * wanted.inodes - present.inodes }
     await makeRoom(this.pathOf(), added, this.claim)
+    const primary = {
+      nodeId: primaryId,
+      ...(isCutOff ? { service: lastMomentService, isCutOff } : { service: momentService }),
+    }
     const onBytes = this.newPace(signal) ?? (() => undefined)
     for (const volume of details) {
       const isSeeded = await this.seedFromFormer(volume, canShare, signal)
@@ -291,8 +298,7 @@ export class StandbyCopies {
         snapshots: this.pathOf(receivedFolder, volume.name),
         wantsWholeSnapshot: !isSeeded && (await hasRoom(this.pathOf(), volume)),
         isExact: true,
-        open: (copy) =>
-          peers.open({ nodeId: primaryId, service: momentService, request: { ...request, ...copy } }, signal),
+        open: (copy) => peers.open({ ...primary, request: { ...request, ...copy } }, signal),
         onBytes,
         signal,
       })

@@ -48,6 +48,9 @@ export interface CopyRecord {
 /** The service of `Peers` that sends a volume of a moment. Its request is a `MomentRequest` and a `WantedCopy`. */
 export const momentService = 'volume-moment'
 
+/** In place of `momentService` and the leader's steps, while the primary is cut off. See `LastMoments`. */
+export const lastMomentService = 'volume-last-moment'
+
 /** The service of `Peers` that accepts an `OriginalsRequest` only if the primary still has all those volumes. */
 export const originalsService = 'volume-originals'
 
@@ -68,6 +71,8 @@ export interface StandbyDeps extends CaptureDeps {
   records: Bucket<CopyRecord>
   peers: Peers
   runningUsers(volume: string): RunningUser[]
+  /** Whether no manager answers this node. */
+  isCutOff(): boolean
   /** Called when copies have become volumes. */
   onAdopted(volumes: readonly string[]): Promise<void>
 }

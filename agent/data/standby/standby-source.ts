@@ -146,12 +146,18 @@ export class StandbySource {
     }
   }
 
+  /** The volumes of this daemon's last capture for the record, if that was for this node. */
+  listCapturedFor(standbyId: string, nodeId: string): readonly string[] | undefined {
+    const last = this.captured.get(standbyId)
+    return last?.targetId === nodeId ? last.names : undefined
+  }
+
   /** Lets the standby delete its copy. Throws if that may have data which this node lacks. */
   async confirmOriginals(call: PeerCall): Promise<void> {
     const { standbyId = '', volumes = [] } = originalsRequest(call.request, 'request')
-    const last = this.captured.get(standbyId)
-    if (last?.targetId !== call.nodeId) throw new StatusError('forbidden', 'no copy was made for this node')
-    const { originals = [] } = await this.inspect({ step: 'inspect', standbyId, volumes: [...last.names] }, call.signal)
+    const names = this.listCapturedFor(standbyId, call.nodeId)
+    if (!names) throw new StatusError('forbidden', 'no copy was made for this node')
+    const { originals = [] } = await this.inspect({ step: 'inspect', standbyId, volumes: [...names] }, call.signal)
     const isThere = ({ name, createdMs }: Partial<VolumeMark>): boolean =>
       originals.some((one) => one.name === name && one.createdMs === createdMs && !one.isEmpty)
     if (!volumes.every(isThere)) throw conflict('the copy may be the only one of its data')

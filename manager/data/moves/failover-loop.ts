@@ -21,6 +21,7 @@ import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { listCopies } from '../../volume-copies/inventory/list-copies.js'
+import { StandbyRound } from '../../volume-copies/standby/round.js'
 
 export interface FailoverDeps extends LoopDeps, LeaseDeps, Pick<StepDeps, 'askNode'> {}
 
@@ -52,12 +53,18 @@ class FailoverLoop implements LoopHandler {
   /** By the id of the standby record. */
   private readonly outages = new Map<string, Outage>()
   private readonly promotions: Jobs<{ standbyId: string; outage: Outage }>
+  /** A promotion does not wait for these. They have the time from the stop of the writers until it is due. */
+  private readonly lastCopies: Jobs<{ standby: VolumeStandby; outage: Outage }>
   private isDue = false
 
   constructor(
     private readonly deps: FailoverDeps,
     private readonly loop: Loop,
   ) {
+    this.lastCopies = loop.jobs({
+      run: ({ standby }, signal) => new StandbyRound(deps, standby, signal).takeLast(),
+      onFailure: ({ standby: { volumes } }, err) => deps.log.info('a lost node gives no last copy', { volumes, err }),
+    })
     this.promotions = loop.jobs({
       run: async ({ standbyId, outage }, signal) => {
         const isDue = await deps.store.update((tx) => this.evacuate(tx, standbyId, outage))
@@ -67,6 +74,7 @@ class FailoverLoop implements LoopHandler {
         await deps.store.update((tx) => {
           if (!this.evacuate(tx, standbyId, outage)) return
           checkAutomaticPromotion(tx, standbyId, deps.clock.nowMs())
+          this.lastCopies.cancel(standbyId)
           if (outage.isOutdone) leaveToRestorer(tx, confirmed, deps.clock.nowMs())
           else switchToStandby(tx, deps, confirmed, 'auto-promote')
         })
@@ -105,11 +113,14 @@ class FailoverLoop implements LoopHandler {
     for (const standby of standbys) {
       const nodeIds = [standby.primaryId, standby.last?.nodeId ?? '']
       const known = this.outages.get(standby.id)
-      if (String(known?.nodeIds) !== String(nodeIds))
-        this.outages.set(standby.id, { nodeIds, sinceMs: clock.monotonicMs(), loggedError: '' })
-      else if (known && this.isOver(view, standby.id, known))
+      if (!known || String(known.nodeIds) !== String(nodeIds)) {
+        const outage = { nodeIds, sinceMs: clock.monotonicMs(), loggedError: '' }
+        this.outages.set(standby.id, outage)
+        if (mayGiveLastCopy(view, standby, clock.nowMs())) this.lastCopies.start(standby.id, { standby, outage })
+      } else if (this.isOver(view, standby.id, known))
         this.promotions.start(standby.id, { standbyId: standby.id, outage: known })
     }
+    this.lastCopies.cancelWhere(({ outage }, id) => this.outages.get(id) !== outage)
     if (standbys.length > 0) this.loop.wakeWithin('check', checkPeriodMs, () => (this.isDue = true))
   }
 
@@ -159,6 +170,16 @@ function leaveToRestorer(tx: WriteTx, { volumes, sourceId }: PlannedPromotion, n
 function isInOutage(tx: ReadTx, standby: VolumeStandby, nowMs: number): boolean {
   const copy = isPrimaryLost(tx, standby) || findTrouble(tx, standby, nowMs) ? goodCopyOf(standby) : undefined
   return copy !== undefined && tx.get('node', copy.nodeId)?.status.state === NodeState.ready
+}
+
+/** Whether the primary may only be cut off, and will then stop its writers by itself. */
+function mayGiveLastCopy(tx: ReadTx, standby: VolumeStandby, nowMs: number): boolean {
+  const { primaryId, targetId, volumes, last } = standby
+  const primary = tx.get('node', primaryId)
+  if (primary?.status.state !== NodeState.down || primary.description?.hostStop) return false
+  if (last?.nodeId !== targetId || last.volumes.join() !== volumes.join()) return false
+  const obstacle = findFailoverObstacle(tx, standby, groupWith(groupsOn(tx, primaryId), volumes).slots, nowMs)
+  return obstacle === undefined || obstacle === 'far-behind'
 }
 
 /** How long an outage has to last. Infinite if nobody asks for the promotion, or a task may still be writing. */

@@ -25,7 +25,7 @@ import type { StepDeps } from '../../data/moves/steps.js'
 import { listCopyStamps } from '../../data/rules/copy-stamps.js'
 import { lastCopyIdOf } from '../../data/rules/orderly-stops.js'
 
-export interface RoundDeps extends StepDeps {
+export interface RoundDeps extends Omit<StepDeps, 'allowImage'> {
   ids: IdSource
 }
 
@@ -135,6 +135,31 @@ export class StandbyRound {
       if (nodeId !== targetId)
         // The next round tries again.
         await this.discardOn(nodeId, originals).catch(() => undefined)
+  }
+
+  /** Has the standby node fetch a last copy from a primary that is cut off. That begins once its writers have stopped. */
+  async takeLast(): Promise<void> {
+    const { clock, ids } = this.deps
+    const { id, primaryId, targetId, volumes } = this.record
+    const roundId = ids.objectId()
+    await this.runStep(targetId, { step: 'prepare', roundId })
+    const [askedMs, askedAtMs] = [clock.nowMs(), clock.monotonicMs()]
+    const step = {
+      step: 'takeLast',
+      roundId,
+      primaryId,
+      volumes,
+      ...(this.isOfStack() && { acceptsEmpty: true }),
+    } as const
+    const { afterMs = 0, stamp } = await this.runStep(targetId, step)
+    const momentMs = Math.floor(askedMs + Math.max(0, Math.min(afterMs, clock.monotonicMs() - askedAtMs)))
+    await this.change((tx) =>
+      changeStandby(tx, id, ({ last }) => {
+        if (last?.nodeId !== targetId) return {}
+        const { nodeId, nodeName: name, freezes, pace } = last
+        return { last: { nodeId, nodeName: name, volumes, momentMs, ...stampField(stamp), freezes, pace } }
+      }),
+    )
   }
 
   /** Has the nodes give up their copies, and removes the record once all have. */

@@ -14,7 +14,7 @@ import { nextDefaultCopyInMs } from './default-copies.js'
 import { asksForCopies, listWanted, type WantedStandby } from './plan.js'
 import { changeStandby, forgetRemovedNodes, recordUnwanted, recordWanted } from './records.js'
 import { RoundQueue } from './round-queue.js'
-import { errorFields, StandbyRound, StepError, textLengthMax, workKeyOf, type RoundDeps } from './round.js'
+import { errorFields, StandbyRound, StepError, textLengthMax, workKeyOf } from './round.js'
 import { stackOf } from '../../stacks/rules/members.js'
 import { batch } from '../../store/batch.js'
 import type { Jobs } from '../../store/loop-jobs.js'
@@ -23,13 +23,14 @@ import type { ReadTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { groupsOn, groupWith } from '../../data/moves/groups.js'
 import { sendImages, type ImageTarget } from '../../data/moves/images.js'
+import type { StepDeps } from '../../data/moves/steps.js'
 import { listLeavingSlots } from '../../data/moves/stack-standbys.js'
 import { fallsBehindAtMs, hasFallenBehind } from '../../data/rules/failover-policy.js'
 import { isPausing } from '../../data/rules/moving-volumes.js'
 import { isLastCopyDue } from '../../data/rules/orderly-stops.js'
 import { listStandbyReaders } from '../../stack-copies/rules/standby-moments.js'
 
-export interface StandbyLoopDeps extends LoopDeps, RoundDeps {}
+export interface StandbyLoopDeps extends LoopDeps, StepDeps {}
 
 /** Changes of the store are collected for this long. */
 const collectMs = 500

@@ -45,6 +45,10 @@ export type StandbyStep = { standbyId: string } & (
       /** A volume that has become empty must not hold up the others. */
       acceptsEmpty?: boolean
     }
+  | /**
+   * Standby, after `prepare`: in place of `capture`, `receive` and `release`, for a primary that is cut off from the managers.
+   * The standby itself asks it for a moment, which it gets once no container uses the volumes. Reports `afterMs` and `stamp`.
+   */ { step: 'takeLast'; roundId: string; primaryId: string; volumes: string[]; acceptsEmpty?: boolean }
   | /** Primary: removes the moment. */ { step: 'release'; roundId: string }
   | /** Primary: removes the local copy that it keeps between rounds. */ { step: 'forget' }
   | /** Primary: reports `originals` and `isLabelled` for the volumes that it has. Standby: reports `stamps`. */ {

@@ -122,6 +122,7 @@ export const standbyStep = variants<StandbyStep, 'step'>('step', {
   prepare: { ...ofRound, isDefault: maybe(flag) },
   capture: { ...ofRound, volumes: texts, targetId: text, stamps, isDefault: maybe(flag) },
   receive: { ...ofRound, primaryId: text, afterMs: fraction, details: unread, originals, acceptsEmpty: maybe(flag) },
+  takeLast: { ...ofRound, primaryId: text, volumes: texts, acceptsEmpty: maybe(flag) },
   release: ofRound,
   forget: { standbyId: text },
   inspect: { standbyId: text, volumes: texts, stamps },

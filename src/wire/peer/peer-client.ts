@@ -24,6 +24,7 @@ interface PeerClientDeps {
 
 /** Short, because a manager can relay. */
 const directTimeoutMs = 1_000
+const cutOffTimeoutMs = 5_000
 /** The first round passes quickly over a manager that is away. The second one waits for a manager that is busy. */
 const managerTimeoutsMs = [2_500, 10_000]
 /** How long a manager's answer about a node is used, and so how long a removed node can still open streams. */
@@ -46,8 +47,10 @@ export class PeerClient {
     const member = await unlessAborted(this.findMember(request.nodeId), signal, () => abortError(signal))
     if (!member) throw unavailable(`node ${request.nodeId} is not a member of the swarm`)
     const { name } = member
-    if (member.isDown) throw unavailable(`node ${name} is down`)
-    const direct = await this.connectDirectly(member, signal)
+    if (member.isDown && !request.isCutOff) throw unavailable(`node ${name} is down`)
+    const direct = request.isCutOff
+      ? await this.deps.connections.connect(member, cutOffTimeoutMs, signal)
+      : await this.connectDirectly(member, signal)
     const stream = direct ? await sendOpen(direct, member, request, signal) : await this.relay(member, request, signal)
     stream.peer = `node ${name}`
     const listener = onAbort(signal, () => stream.cut(abortError(signal)))

@@ -82,6 +82,8 @@ export class PeerServer {
     if (message?.type === 'callback') return relay.acceptCallback(callerId, message.ticket, stream)
     if (message?.type !== 'find' && message?.type !== 'open') throw invalid('the request is of an unknown type')
     if (message.type === 'open') this.countStream(stream, callerId)
+    if (message.type === 'open' && message.nodeId === nodeId && this.deps.findHandler(message.service)?.checksCaller)
+      return this.runHandler(stream, callerId, message, reply)
     const caller = await this.deps.findMember(callerId)
     if (!caller) throw new StatusError('unauthorized', `node ${callerId} is not a member of the swarm`)
     stream.peer = `node ${caller.name}`

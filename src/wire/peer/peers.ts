@@ -7,11 +7,13 @@ export interface PeerRequest {
   service: string
   /** JSON of at most 64 KiB. */
   request: unknown
+  /** The node has no manager. It is called although it counts as down, and nobody can relay. */
+  isCutOff?: boolean
 }
 
 /** A stream that another node wants to open. */
 export interface PeerCall {
-  /** The caller, a current member of this swarm. The service decides what it may have. */
+  /** The caller, a current member of this swarm unless `checksCaller` is set. The service decides what it may have. */
   readonly nodeId: string
   /** As the caller sent it, so the service has to check its shape. */
   readonly request: unknown
@@ -22,7 +24,11 @@ export interface PeerCall {
 }
 
 /** An error before `accept` refuses the call, and the caller gets its kind and text. A later one cuts the stream. */
-export type PeerHandler = (call: PeerCall) => Promise<void> | void
+export interface PeerHandler {
+  (call: PeerCall): Promise<void> | void
+  /** Set for a service that works without a manager. Its caller has a certificate of this swarm, but may have been removed. */
+  checksCaller?: boolean
+}
 
 /** Byte streams between the nodes of a swarm. */
 export interface Peers {

@@ -1,5 +1,6 @@
 import {
   failsOver,
+  handsLastCopyOver,
   hasOneWriterInChaos,
   losses,
   returnsAfterBlackout,
@@ -25,6 +26,10 @@ describe('a simulated database with x-failover', function () {
     it(`runs on if ${what}`, async () => {
       for (const seed of seeds) await runsOn(seed, trouble)
     })
+
+  it('loses no write if its host is cut off from the managers, but not from its standby node', async () => {
+    for (const seed of seeds.filter((one) => one % 3 !== 2)) await handsLastCopyOver(seed)
+  })
 
   it('gets its whole grace period when its host shuts down without a last copy', async () => {
     for (const seed of seeds) await stopsInItsOwnTime(seed)

@@ -173,6 +173,28 @@ const findWitness = ({ others, leader }: Scene): SimHost =>
     'it has four',
   )
 
+/** Throws unless a host that reaches no manager, but the worker with its standby copy, loses no write. */
+export function handsLastCopyOver(seed: number): Promise<void> {
+  return withDatabase(seed, async (scene) => {
+    const { cluster, primary, others } = scene
+    const managers = others.filter(({ role }) => role === 'manager')
+    const worker = must(others.at(-1), 'the last host is a worker')
+    void updateAt(cluster.leader, cluster.clock, (tx) => {
+      for (const node of managers.flatMap(({ name }) => tx.get('node', name) ?? []))
+        tx.update('node', { ...node, spec: { ...node.spec, availability: 'drain' } })
+    })
+    const holderId = (): string | undefined => cluster.leader?.store.view().list('volumeStandby')[0]?.last?.nodeId
+    await cluster.until('the worker has the copy', 30_000, () => holderId() === worker.name)
+    cutBetween(cluster, [primary], managers)
+    cutBetween(cluster, managers, [primary])
+    await cluster.run(20_000)
+    primary.volumes.write('db-1', -1)
+    await cluster.until('the failover', failoverMaxMs - 20_000, () => runsElsewhere(scene))
+    assertOneWriter(cluster)
+    assert.ok(worker.volumes.volumes.get('db-1')?.includes(-1), 'the write from behind the cut is there')
+  })
+}
+
 /** Throws if the database stops. */
 export function runsOn(seed: number, trouble: Trouble): Promise<void> {
   return withDatabase(seed, async (scene) => {

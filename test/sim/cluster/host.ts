@@ -125,6 +125,7 @@ export class SimHost {
     disk: this.volumes,
     peer: (name) => this.findPeer(name)?.standby,
     nowMs: () => this.world.clock.nowMs(),
+    isInUse: (volume) => this.isInUse(volume),
   })
   process: Process | undefined
   /** How far the wall clock is ahead. */

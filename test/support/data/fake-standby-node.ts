@@ -7,6 +7,8 @@ export interface FakeStandbyNodeDeps {
   /** Another node, if this one reaches it. */
   peer(nodeId: string): FakeStandbyNode | undefined
   nowMs(): number
+  /** Without it, the node hands no last copy over. */
+  isInUse?(volume: string): boolean
 }
 
 interface Copy {
@@ -27,7 +29,7 @@ export class FakeStandbyNode {
   pauseMaxMs = 30_000
   mismatch: string | undefined
   private readonly adoptions = new Set<string>()
-  private readonly rounds = new Map<string, { roundId: string; timeMs: number; hasBegun: boolean }>()
+  private readonly rounds = new Map<string, { roundId: string; timeMs: number; afterMs: number; hasBegun: boolean }>()
 
   constructor(private readonly deps: FakeStandbyNodeDeps) {}
 
@@ -43,7 +45,7 @@ export class FakeStandbyNode {
     const copy = this.copies.get(id)
     switch (step.step) {
       case 'prepare':
-        this.rounds.set(id, { roundId: step.roundId, timeMs: this.deps.nowMs(), hasBegun: false })
+        this.rounds.set(id, { roundId: step.roundId, timeMs: this.deps.nowMs(), afterMs: 0, hasBegun: false })
         return { isDone: true }
       case 'capture': {
         const missing = step.volumes.find((name) => !disk.volumes.has(name))
@@ -56,6 +58,8 @@ export class FakeStandbyNode {
       }
       case 'receive':
         return this.receive(step)
+      case 'takeLast':
+        return this.takeLast(step)
       case 'release':
         if (this.moments.get(id)?.roundId === step.roundId) this.moments.delete(id)
         return { isDone: true }
@@ -91,6 +95,19 @@ export class FakeStandbyNode {
     }
   }
 
+  private takeLast({ standbyId, roundId, primaryId, volumes }: StandbyStep & { step: 'takeLast' }): StandbyReport {
+    const [primary, round] = [this.deps.peer(primaryId), this.rounds.get(standbyId)]
+    if (!primary?.deps.isInUse || !round) throw unavailable('the primary does not answer')
+    if (primary.moments.get(standbyId)?.roundId !== roundId) {
+      if (volumes.some((name) => primary.deps.isInUse?.(name))) return { isDone: false }
+      primary.answer({ step: 'capture', standbyId, roundId, volumes, targetId: '' })
+      round.afterMs = this.deps.nowMs() - round.timeMs
+    }
+    const { afterMs } = round
+    const report = this.receive({ step: 'receive', standbyId, roundId, primaryId, afterMs, details: {}, originals: [] })
+    return { ...report, afterMs }
+  }
+
   private receive({ standbyId: id, roundId, primaryId, originals }: StandbyStep & { step: 'receive' }): StandbyReport {
     const round = this.rounds.get(id)
     const moment = this.deps.peer(primaryId)?.moments.get(id)
@@ -105,7 +122,7 @@ export class FakeStandbyNode {
     }
     const others = originals.filter(({ name }) => !moment.volumes.has(name))
     const kept = this.dropCopy(id, [...[...moment.volumes].map(markOf), ...others])
-    this.copies.set(id, { volumes: moment.volumes, momentMs: round.timeMs })
+    this.copies.set(id, { volumes: moment.volumes, momentMs: round.timeMs + round.afterMs })
     this.rounds.delete(id)
     return { isDone: true, kept }
   }

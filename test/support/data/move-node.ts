@@ -63,6 +63,7 @@ export class MoveNode {
   /** These two apply from the next start. */
   environment = process.env
   keepMs = 3600_000
+  isCutOff = false
   /** Called with the size of each chunk that this node gets from another. */
   onReceived: (bytes: number) => void = () => undefined
   /** Each fall back to rsync logs one. */
@@ -147,6 +148,7 @@ export class MoveNode {
       log,
       records: store.bucket('volume-standbys'),
       runningUsers: (volume) => this.running.get(volume) ?? [],
+      isCutOff: () => this.isCutOff,
       onAdopted: (volumes) => this.moves.departures.forget(volumes),
     })
     this.standbys.begin()

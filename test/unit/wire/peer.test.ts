@@ -75,7 +75,10 @@ describe('a stream between nodes', () => {
       listenAddress: { host: member.host, port: member.port },
       manager: () => (isManager ? manager : undefined),
       listManagers: () => managerIds.map((id) => (nodes.get(id) as TestNode).member),
-      findHandler: (service) => (service === 'test' ? (call) => handler(call) : undefined),
+      findHandler: (service) =>
+        service === 'other'
+          ? undefined
+          : Object.assign((call: PeerCall) => handler(call), { checksCaller: service === 'own' }),
     })
     if (isManager) {
       const options = { address: `127.0.0.1:${member.port}`, identity, clock: systemClock, log: nullLogger }
@@ -301,6 +304,15 @@ describe('a stream between nodes', () => {
     await eventually('the node is asked', () => callbacks === 1)
     await m1.clock.advance(10_000)
     await failed
+  })
+
+  it('reaches a node that is down and has no manager, but only a service that checks its caller', async () => {
+    members.set('w2', { ...w2.member, isDown: true })
+    managerIds = []
+    const openCutOff = (service: string): Promise<Duplex> =>
+      m1.peers.client.open({ nodeId: 'w2', service, request: {}, isCutOff: true }, never)
+    assert.equal(await text((await openCutOff('own')).end('hello')), 'hello')
+    await assert.rejects(openCutOff('test'), { message: 'this node knows no manager yet' })
   })
 
   it('is refused to a node of another swarm, even with the same root', async () => {
