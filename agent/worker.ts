@@ -27,6 +27,8 @@ export interface WorkerDeps {
   volumes?: { apply(assignments: Assignments): void }
   /** Receives the statuses. */
   reporter: { report(taskId: string, status: TaskStatus): void; forget(taskId: string): void }
+  /** Called when a task has ended. */
+  onStopped?: () => void
   /** Without it, the worker never acts in place of the managers. */
   contact?: ManagerContact
   /** Without it, only `--stop-on-disconnect` fences a task, and only while the daemon works. */
@@ -233,6 +235,7 @@ export class Worker implements AssignmentConsumer {
     this.deps.leases?.release(taskId)
     for (const id of this.held) this.managers.get(id)?.retryNow()
     this.held.clear()
+    this.deps.onStopped?.()
   }
 
   /** Removes a task that is no longer assigned. Its record is deleted last, so that a restarted daemon repeats this. */

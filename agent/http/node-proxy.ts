@@ -1,4 +1,5 @@
 import { networkInterfaces } from 'node:os'
+import { join } from 'node:path'
 import { Backoff } from '#base/backoff.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
@@ -12,12 +13,14 @@ import type { HttpLogPage, HttpLogQuery } from '#model/http/http-log.js'
 import type { ProxyFault } from '#model/node.js'
 import type { MaintenanceState } from '#model/stacks/stack-maintenance.js'
 import { AccessLog } from './access-log.js'
+import { adminSocket } from './proxy-config.js'
 import { ProxyConfigurator } from './proxy-configurator.js'
 import { ProxyError } from './proxy-error.js'
 import { findClosedPort, type ProxyPorts } from './proxy-ports.js'
 import { ProxyProcess, type ProxyProcessDeps } from './proxy-process.js'
 import type { ProxyState } from './proxy-state.js'
 import { RequestMeter } from './request-meter.js'
+import { sendCommands } from './runtime-api.js'
 import { ProxyStateReader } from './state-reader.js'
 import { WakeSocket, type WakeSocketDeps } from './wake-socket.js'
 
@@ -72,6 +75,8 @@ export class NodeProxy {
   private updateProblem: string | undefined
   private repairs: Repairs | undefined
   private restoredAtMs = -Infinity
+  /** Whether the ports may have been closed on purpose, perhaps by the last daemon. */
+  private mayBeClosed = true
 
   constructor(private readonly deps: NodeProxyDeps) {
     this.process = new ProxyProcess(deps)
@@ -162,7 +167,7 @@ export class NodeProxy {
   private async findDrift(): Promise<string | undefined> {
     const { applied } = this
     if (!applied || !this.process.isRunning) return undefined
-    const port = this.deps.onHost(() => findClosedPort(applied.settings))
+    const port = applied.isClosed ? undefined : this.deps.onHost(() => findClosedPort(applied.settings))
     const drift = port === undefined ? await this.configurator?.findDrift() : `it does not listen on port ${port}`
     if (drift === undefined) this.restoredAtMs = -Infinity
     return drift
@@ -173,7 +178,9 @@ export class NodeProxy {
     if (!this.applied || !this.process.isRunning || nowMs - this.restoredAtMs < restoreAgainAfterMs) return
     this.restoredAtMs = nowMs
     await this.process.killIfSilent()
+    await this.setClosed(false)
     await this.configurator?.restore()
+    await this.setClosed(this.applied.isClosed === true)
   }
 
   private async attempt(): Promise<void> {
@@ -189,12 +196,26 @@ export class NodeProxy {
   }
 
   private async reconcile(nodeId: string): Promise<void> {
-    const { isComplete, http: table } = this.deps.tables
-    if (isComplete && table) {
+    const { isComplete, isBorrowed, http: table } = this.deps.tables
+    if ((isComplete || isBorrowed) && table) {
       this.reader ??= new ProxyStateReader(nodeId, () => this.deps.onHost(listAddresses))
       await this.serve(this.reader.read(table, this.isUnplugged))
     } else if (isComplete || !this.ports) await this.stop()
-    else await this.ensureRunning(this.ports)
+    else {
+      await this.setClosed(false)
+      await this.ensureRunning(this.ports)
+    }
+  }
+
+  /** Open connections go on. If the ports do not open again, that is found as a drift. */
+  private async setClosed(isClosed: boolean): Promise<void> {
+    const isDue = (isClosed || this.mayBeClosed) && this.process.isRunning
+    this.mayBeClosed = isClosed
+    if (!isDue) return
+    const line = `${isClosed ? 'disable' : 'enable'} frontend http`
+    await sendCommands(join(this.deps.directory, adminSocket), [{ line }]).catch((err: unknown) =>
+      this.deps.log.warn('cannot close or open the ports of the HTTP proxy', { err }),
+    )
   }
 
   private get isUnplugged(): boolean {
@@ -203,7 +224,11 @@ export class NodeProxy {
 
   private async serve(state: ProxyState): Promise<void> {
     if (state === this.applied && this.process.isRunning) return
+    if (state.isClosed && !this.applied?.isClosed)
+      this.deps.log.warn('refusing HTTP connections, because this node is cut off from the tasks of all routes')
     this.applied = this.killAtMs = undefined
+    // A reload takes the sockets over.
+    await this.setClosed(false)
     try {
       await this.process.prepare(state.settings)
       this.exposePorts(state.settings)
@@ -214,6 +239,7 @@ export class NodeProxy {
       throw thrown
     }
     await this.configure(state)
+    await this.setClosed(state.isClosed === true)
     this.applied = state
   }
 

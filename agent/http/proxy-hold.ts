@@ -23,7 +23,7 @@ interface PoolsAndServers {
 
 export function planHolds(
   { pools, servers }: PoolsAndServers,
-  { tasks, holdingServices }: ProxyState,
+  { tasks, holdingServices, unreachedServices }: ProxyState,
   { nowMs, occupiedSlots }: { nowMs: number; occupiedSlots: Iterable<number> },
   previous?: { holds: Holds; servers: PoolsAndServers['servers'] },
 ): Holds {
@@ -32,7 +32,7 @@ export function planHolds(
   // After a restart of the daemon, only the worker knows which pools had servers.
   const occupied = new Set(previous ? [] : occupiedSlots)
   for (const [key, { slot, serviceId }] of pools) {
-    if (servers.get(slot)?.size) continue
+    if (servers.get(slot)?.size || unreachedServices?.has(serviceId)) continue
     const hadServers = occupied.has(slot) || Boolean(previous?.servers.get(slot)?.size)
     const holdsClients = holdingServices?.has(serviceId) === true
     const seconds = holdsClients ? clientsHeldForMs / 1000 : holdForSeconds

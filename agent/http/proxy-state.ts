@@ -12,6 +12,10 @@ export interface ProxyState {
   isDrained?: boolean
   /** Whether the host lacks its device on the proxies' network, and so reaches no task. */
   isUnplugged?: boolean
+  /** Whether the ports refuse connections, because the node is cut off and can serve no route. */
+  isClosed?: boolean
+  /** The services whose requests wait for no task, because the node is cut off from theirs. */
+  unreachedServices?: ReadonlySet<string>
   /** If there are any, the health path fails while none of them answers. */
   witnesses?: readonly HealthWitness[]
   /** Of two routes with one name and path, the earlier one is served. */

@@ -40,7 +40,7 @@ export class ProxyStateReader {
 
   read(table: ClusterNetwork, isUnplugged = false): ProxyState {
     const { last } = this
-    const lost = [...table.lost].join()
+    const lost = [...table.lost, ...table.outOfReach].join()
     const isSame = last?.table === table && last.version === table.version && last.lost === lost
     if (isSame && Boolean(last.state.isUnplugged) === isUnplugged) return last.state
     const stacks = readStackPages(table.httpRows, this.stacks)
@@ -49,21 +49,38 @@ export class ProxyStateReader {
     const routes = same?.routes ?? routesOf(table, stacks)
     if (last?.lost !== lost) this.services.clear()
     this.services = new Map([...table.services].map(([id, service]) => [id, this.readTasks(table, service)]))
+    const unreachedServices = this.listUnreached(table)
     const state: ProxyState = {
       settings: JSON.parse(must(table.httpRows.get(httpSettingsKey), 'settings come with routes')) as ProxySettings,
       ...(table.httpRows.has(drainedRowKey(this.nodeId)) && { isDrained: true }),
       ...(isUnplugged && { isUnplugged }),
+      ...(unreachedServices.size > 0 && { unreachedServices, isClosed: this.servesNothing(table, routes) }),
       witnesses: chooseWitnesses(table, routes, this.nodeId),
       routes,
       pages: same?.pages ?? pagesOf(table.services.values(), stacks),
       stacks,
       tasks: new Map([...this.services].map(([id, { tasks }]) => [id, tasks])),
-      sleepers: this.readSleepers(),
+      sleepers: this.readSleepers(unreachedServices),
       holdingServices: new Set([...table.services].flatMap(([id, { holdsClients }]) => (holdsClients ? [id] : []))),
       ...this.secrets.read(table.httpRows, routes, this.listHostAddresses),
     }
     this.last = { table, version: table.version, lost, state }
     return state
+  }
+
+  private listUnreached({ outOfReach }: ClusterNetwork): Set<string> {
+    const unreached = new Set<string>()
+    for (const [id, { tasks }] of outOfReach.size > 0 ? this.services : [])
+      if (!hasServing(tasks) && tasks.some((task) => outOfReach.has(task.id))) unreached.add(id)
+    return unreached
+  }
+
+  /** Only a refused connection makes a browser try the next address. A single host has none, so it shows its pages. */
+  private servesNothing({ byService }: ClusterNetwork, routes: readonly ProxyRoute[]): boolean {
+    const hasOtherProxies = (byService.get('')?.size ?? 0) > 1
+    const isServed = ({ serviceId, maintenance }: ProxyRoute): boolean =>
+      maintenance !== undefined || hasServing(this.services.get(serviceId)?.tasks ?? [])
+    return hasOtherProxies && !routes.some(isServed)
   }
 
   private hasSameRoutes({ services }: ClusterNetwork): boolean {
@@ -75,15 +92,15 @@ export class ProxyStateReader {
     return true
   }
 
-  private readSleepers(): Map<string, SleepState> {
+  private readSleepers(unreached: ReadonlySet<string>): Map<string, SleepState> {
     const sleepers = new Map<string, SleepState>()
     for (const [id, { service, tasks }] of this.services)
-      if (service.sleep && !tasks.some(({ isServing }) => isServing)) sleepers.set(id, service.sleep)
+      if (service.sleep && !unreached.has(id) && !hasServing(tasks)) sleepers.set(id, service.sleep)
     return sleepers
   }
 
   private readTasks(table: ClusterNetwork, service: NetworkService): ServiceTasks {
-    const { byService, lost, httpRows } = table
+    const { byService, lost, outOfReach, httpRows } = table
     const endpoints = [...(byService.get(service.serviceId) ?? [])]
     const known = this.services.get(service.serviceId)
     const canaryRow = httpRows.get(canaryRowKey(service.serviceId))
@@ -92,7 +109,10 @@ export class ProxyStateReader {
     // The address of a task on its host's network is in another row.
     if (isSame && endpoints.every((row, index) => row === known.endpoints[index] && row.addresses.length > 0))
       return known
-    const serving = service.sleep === 'asleep' ? [] : endpoints.filter((endpoint) => endpoint.serving)
+    const serving =
+      service.sleep === 'asleep'
+        ? []
+        : endpoints.filter((endpoint) => endpoint.serving && !outOfReach.has(endpoint.taskId))
     const local = service.preferLocal ? serving.filter(({ nodeId }) => nodeId === this.nodeId) : []
     const chosen = new Set(local.length > 0 ? local : preferReachable(serving, lost))
     const tasks = endpoints.flatMap((endpoint) => {
@@ -106,6 +126,8 @@ export class ProxyStateReader {
     return { service, endpoints, canaryRow, tasks: weighted }
   }
 }
+
+const hasServing = (tasks: readonly ProxyTask[]): boolean => tasks.some(({ isServing }) => isServing)
 
 /** The routes of older services come first. */
 function routesOf({ services }: ClusterNetwork, stacks: StackPages): ProxyRoute[] {

@@ -28,7 +28,13 @@ import { ClientHolds } from './tables/client-holds.js'
 import { VipBalancer } from './vip/vip-balancer.js'
 import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
 import type { Reachable } from '#engine/network/drivers/overlay/forwarding.js'
-import { httpPartKey, type ClusterTables, type TableRow, type Touched } from './tables/cluster-tables.js'
+import {
+  httpPartKey,
+  type ClusterTables,
+  type TableRow,
+  type Touched,
+  type UpdateKind,
+} from './tables/cluster-tables.js'
 import type { WakeService } from './tables/held-requests.js'
 import { Repairs, type Part, type Trouble } from '#engine/network/repairs.js'
 import { isNodeLocal, nodeLocalSpec, storedNetwork } from './tables/stored-network.js'
@@ -148,6 +154,7 @@ export class ClusterNetworking implements Disposable {
     const { controller, tables } = this.deps
     await this.ingress.end()
     tables.setLostNodes(new Set())
+    tables.setOutOfReach(new Set())
     const touched = tables.apply('complete', [])
     this.holds.follow(touched)
     await this.balancer.update(touched.services)
@@ -169,7 +176,7 @@ export class ClusterNetworking implements Disposable {
    * Applies an update of the tables. `port` and `mtu` are the swarm's settings of the data path. When this resolves,
    * everything is applied except for what `incomplete` then lists.
    */
-  async apply(kind: 'complete' | 'incremental', rows: readonly TableRow[], port: number, mtu?: number): Promise<void> {
+  async apply(kind: UpdateKind, rows: readonly TableRow[], port: number, mtu?: number): Promise<void> {
     await this.work.run(async () => {
       const { tables } = this.deps
       await this.applySettings(port, mtu)
@@ -192,6 +199,7 @@ export class ClusterNetworking implements Disposable {
         for (const [id, { network }] of tables.networks)
           if (network.spec.ingress && !touched.whole.has(id)) await this.attempt(this.remotesPartOf(id))
       await this.updateBalancing(touched)
+      if (kind === 'borrowed') return
       await this.forgetNetworks(touched)
       await this.bridged.followTables()
       for (const id of touched.networks) this.wakeTableWaiters(id)
@@ -210,6 +218,11 @@ export class ClusterNetworking implements Disposable {
   /** Sets the tasks that get no new flows from this node, whatever the managers have said. */
   async withhold(taskIds: ReadonlySet<string>): Promise<void> {
     await this.work.run(() => this.updateBalancing(this.deps.tables.withhold(taskIds)))
+  }
+
+  /** Sets the tasks to which published ports lead no new flows. */
+  async setOutOfReach(taskIds: ReadonlySet<string>): Promise<void> {
+    await this.work.run(() => this.updateBalancing(this.deps.tables.setOutOfReach(taskIds)))
   }
 
   /** Call it when the HTTP proxy follows the tables too, so that no client connects to the same task again. */

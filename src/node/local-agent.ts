@@ -18,7 +18,11 @@ import { logBounds } from '#agent/logs/retention.js'
 import { ManagerContact } from '#agent/manager-contact.js'
 import { ClusterNetworking } from '#agent/network/cluster-networking.js'
 import { WithheldTasks } from '#agent/network/primaries/withheld-tasks.js'
+import { answerProbeHost, probeHost } from '#agent/network/probe/host-probe.js'
 import { RoutedPorts } from '#agent/network/routed-ports.js'
+import { BorrowedTables } from '#agent/borrowed-tables.js'
+import type { TableRow } from '#agent/network/tables/cluster-tables.js'
+import { OutOfReach } from '#agent/network/tables/out-of-reach.js'
 import { readIdleMs } from '#agent/network/task-idleness.js'
 import { Reporter } from '#agent/reporter.js'
 import { TaskDb } from '#agent/task-db.js'
@@ -43,7 +47,7 @@ import { describeDiskFault, type NodeDescription } from '#model/node.js'
 import { answerWaitMaxMs, Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { Task } from '#model/task.js'
-import { TaskState } from '#model/task-state.js'
+import { isTerminal, TaskState } from '#model/task-state.js'
 import { issuerOf } from '#pki/issuer.js'
 import { machineName } from '#sys/machine-name.js'
 import { HostPeers } from '#wire/peer/peers.js'
@@ -117,6 +121,8 @@ export class LocalAgent implements AgentSide, Disposable {
   private readonly challenges: ChallengeServer
   private readonly cluster: ClusterNetworking
   private readonly withheld: WithheldTasks
+  private readonly outOfReach: OutOfReach
+  private readonly borrowed: BorrowedTables
   private readonly dataPath: DataPathWatch
   private readonly host: HostWatch
   private readonly space: SpaceWatch
@@ -188,6 +194,24 @@ export class LocalAgent implements AgentSide, Disposable {
       tables: deps.parts.networkTables,
       isCutOff: () => this.contact.isCutOffFor(0),
       apply: (taskIds) => this.withhold(taskIds),
+      clock: deps.clock,
+    })
+    this.borrowed = new BorrowedTables({
+      tables: deps.parts.networkTables,
+      records: db.bucket('table-hashes'),
+      peers: this.peers,
+      markPath: join(deps.config['exec-root'], 'has-tables.json'),
+      apply: (rows) => this.applyBorrowed(rows),
+      clock: deps.clock,
+      rng: deps.rng,
+      log: deps.log.child({ part: 'network' }),
+    })
+    this.outOfReach = new OutOfReach({
+      tables: deps.parts.networkTables,
+      isCutOff: () => this.contact.isCutOffFor(0),
+      hasEnded: ({ nodeId, taskId }) => (nodeId === this.nodeId ? this.hasEnded(taskId) : this.borrowed.isGone(taskId)),
+      probeHost: (ports) => answerProbeHost(ports, probeHost, deps.clock),
+      apply: (taskIds) => this.refuseVisitors(taskIds),
       clock: deps.clock,
     })
     this.proxy = new NodeProxy({
@@ -276,6 +300,8 @@ export class LocalAgent implements AgentSide, Disposable {
           await this.proxy.update()
           void this.cluster.closeStaleConnections(kind === 'complete')
           this.withheld.review()
+          this.outOfReach.review()
+          this.borrowed.saveSoon()
           if (this.worker) await this.challenges.update(this.nodeId, deps.parts.networkTables.http?.httpRows ?? [])
           // This is the first message of a session, so whatever waited for the managers can continue.
           if (kind !== 'complete') return
@@ -301,6 +327,7 @@ export class LocalAgent implements AgentSide, Disposable {
     await this.cluster.begin(nodeId, swarm.dataPathAddress, swarm.publicDataPathAddress, swarm.mayLackDataPathAddress)
     await this.dataPath.begin(nodeId, swarm)
     this.proxy.begin(nodeId)
+    this.borrowed.begin(nodeId)
     this.host.begin(swarm, this.deps.parts.events)
     this.space.begin(() => swarm.describeAgain())
     this.storage.begin(() => swarm.describeAgain())
@@ -356,6 +383,7 @@ export class LocalAgent implements AgentSide, Disposable {
   async end(): Promise<void> {
     const { worker } = this
     this.worker = undefined
+    this.borrowed.end()
     this.dataPath.end()
     this.host.end()
     this.space.end()
@@ -372,6 +400,7 @@ export class LocalAgent implements AgentSide, Disposable {
   /** Ends the timers and sockets of the cluster's networks, before the host's networks close. The rules stay. */
   [Symbol.dispose](): void {
     this.withheld[Symbol.dispose]()
+    this.outOfReach[Symbol.dispose]()
     this.cluster[Symbol.dispose]()
     this.keptLogs[Symbol.dispose]()
     this.data[Symbol.dispose]()
@@ -386,6 +415,7 @@ export class LocalAgent implements AgentSide, Disposable {
     await worker.close()
     await this.deps.parts.clusterVolumes.clear()
     await this.data.transfers.clear()
+    await this.borrowed.clear()
     this.dataPath.end()
     this.host.end()
     this.space.end()
@@ -552,6 +582,7 @@ export class LocalAgent implements AgentSide, Disposable {
       .run(async () => {
         await this.cluster.setLostNodes(nodeIds)
         this.withheld.review()
+        this.outOfReach.review()
         await this.proxy.update()
         void this.cluster.closeStaleConnections(false)
       })
@@ -568,6 +599,30 @@ export class LocalAgent implements AgentSide, Disposable {
         void this.cluster.closeStaleConnections(false)
       })
       .catch((err: unknown) => this.deps.log.error('cannot take tasks out of traffic on this node', { err }))
+  }
+
+  /** Without a worker the daemon is stopping, and the containers run on. */
+  private hasEnded(taskId: string): boolean {
+    return this.worker !== undefined && isTerminal(this.worker.task(taskId)?.status.state ?? TaskState.shutdown)
+  }
+
+  private refuseVisitors(taskIds: ReadonlySet<string>): void {
+    this.applying
+      .run(async () => {
+        await this.cluster.setOutOfReach(taskIds)
+        await this.proxy.update()
+      })
+      .catch((err: unknown) => this.deps.log.error('visitors may be led to tasks that are out of reach', { err }))
+  }
+
+  private applyBorrowed(rows: TableRow[]): Promise<void> {
+    return this.applying.run(async () => {
+      if (this.deps.parts.networkTables.isComplete || !this.worker) return
+      // Without a port, the stored settings of the data path stay.
+      await this.cluster.apply('borrowed', rows, 0)
+      this.outOfReach.review()
+      await this.proxy.update()
+    })
   }
 
   private createWorker(): Worker {
@@ -618,6 +673,7 @@ export class LocalAgent implements AgentSide, Disposable {
       dependencies,
       volumes: parts.clusterVolumes,
       reporter: this.reporter,
+      onStopped: () => this.outOfReach.review(),
       contact: this.contact,
       leases: this.leases,
       nodeId: () => this.nodeId,

@@ -303,7 +303,9 @@ export class IngressRouter implements SandboxWatcher, Disposable {
       const { serviceId, name, preferLocal, proxyProtocolPorts, sleep } = service
       const { tables } = this
       const { dataPath } = this.controller
-      const serving = sleep === 'asleep' ? [] : tables.backends(table.network.id, serviceId)
+      const listed = sleep === 'asleep' ? [] : tables.backends(table.network.id, serviceId)
+      const serving = listed.filter(({ taskId }) => !table.outOfReach.has(taskId))
+      const isRefused = listed.length > 0 && serving.length === 0
       const choice = { preferredNode: preferLocal ? dataPath?.nodeId : undefined, lost: tables.lost }
       const [ipv4, allIpv6] = [backendsOf(serving, choice, 4), backendsOf(serving, choice, 6)]
       for (const { protocol, publishedPort, targetPort, publishMode, access } of service.ports) {
@@ -323,7 +325,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
           proxied: protocol === 'tcp' && proxyProtocolPorts.includes(publishedPort),
           ...(serving.length > 0 && withIpv6.length === 0 && { relaysIpv6: true }),
           ...(protocol === 'tcp' && tables.isHeld(table.network.id, serviceId) && { heldFamilies: [4, 6] }),
-          ...(protocol === 'tcp' && sleep && { sleeper: { serviceId, state: sleep } }),
+          ...(protocol === 'tcp' && sleep && !isRefused && { sleeper: { serviceId, state: sleep } }),
         })
       }
     }

@@ -15,6 +15,9 @@ export interface TableRow {
   http?: HttpRow
 }
 
+/** `complete` replaces all rows. `borrowed` rows stand in until then, and say nothing about networks that they lack. */
+export type UpdateKind = 'complete' | 'incremental' | 'borrowed'
+
 /** The managers' data about one network of the cluster. */
 export interface ClusterNetwork {
   network: Network
@@ -30,6 +33,8 @@ export interface ClusterNetwork {
   version: number
   /** The nodes that do not answer this one on the data path. All networks share this set. */
   readonly lost: ReadonlySet<string>
+  /** See `OutOfReach`. All networks share this set. */
+  readonly outOfReach: ReadonlySet<string>
 }
 
 /** The parts of the tables that an update changed. */
@@ -117,9 +122,12 @@ export class ClusterTables {
   stalledChangeovers: () => string[] = () => []
   /** False after a start of the daemon, until the managers have sent all tables. */
   isComplete = false
+  /** Set while it has only the rows of `BorrowedTables`. */
+  isBorrowed = false
   /** Called after each change. */
   onChange: () => void = () => undefined
   private readonly lostNodes = new Set<string>()
+  private readonly tasksOutOfReach = new Set<string>()
   /** The tasks that this node takes out of traffic by itself. */
   private withheld: ReadonlySet<string> = new Set()
   /** The rows that the managers sent, by those that stand in for them because their tasks are withheld. */
@@ -130,6 +138,11 @@ export class ClusterTables {
   /** The nodes that do not answer this one on the data path. New flows avoid them while other nodes have tasks. */
   get lost(): ReadonlySet<string> {
     return this.lostNodes
+  }
+
+  /** The tasks to which this node leads no visitor. See `OutOfReach`. */
+  get outOfReach(): ReadonlySet<string> {
+    return this.tasksOutOfReach
   }
 
   /** Whether tunnels reach other nodes, and none that was probed is silent. */
@@ -161,6 +174,21 @@ export class ClusterTables {
     for (const table of this.networks.values())
       if (isHttpNetwork(table.network.spec) && table.services.size > 0) return table
     return undefined
+  }
+
+  /** The tables that lead visitors to tasks: those of the published ports, and of the HTTP proxies. */
+  listVisited(): ClusterNetwork[] {
+    return [...this.networks.values()].filter(({ network: { spec } }) => spec.ingress || isHttpNetwork(spec))
+  }
+
+  setOutOfReach(taskIds: ReadonlySet<string>): Touched {
+    const touched = emptyTouched()
+    for (const id of this.tasksOutOfReach.symmetricDifference(taskIds))
+      for (const row of this.listVisited().flatMap(({ endpoints }) => endpoints.get(id) ?? []))
+        touch(touched, row.networkId, row.serviceId)
+    this.tasksOutOfReach.clear()
+    for (const id of taskIds) this.tasksOutOfReach.add(id)
+    return touched
   }
 
   /** Sets the nodes that do not answer. Returns the services with tasks on nodes whose state changed. */
@@ -205,12 +233,13 @@ export class ClusterTables {
   }
 
   /** Stores the rows. A complete set replaces everything. */
-  apply(kind: 'complete' | 'incremental', rows: readonly TableRow[]): Touched {
+  apply(kind: UpdateKind, rows: readonly TableRow[]): Touched {
     const touched = emptyTouched()
     if (kind === 'complete') this.clear(touched)
     for (const row of rows) this.take(row, touched)
     for (const id of this.networks.keys()) touched.gone.delete(id)
     this.isComplete ||= kind === 'complete'
+    this.isBorrowed = !this.isComplete && (this.isBorrowed || kind === 'borrowed')
     this.onChange()
     return touched
   }
@@ -272,6 +301,7 @@ export class ClusterTables {
           httpRows: new Map(),
           version: 0,
           lost: this.lostNodes,
+          outOfReach: this.tasksOutOfReach,
         })
     } else if (endpoint) {
       const table = this.networks.get(endpoint.networkId)

@@ -44,13 +44,17 @@ export class PeerClient {
 
   /** See `Peers.open`. */
   async open(request: PeerRequest, signal: AbortSignal): Promise<Duplex> {
-    const member = await unlessAborted(this.findMember(request.nodeId), signal, () => abortError(signal))
+    const { nodeId, address } = request
+    const member = address
+      ? { ...address, nodeId, name: nodeId, isDown: false }
+      : await unlessAborted(this.findMember(nodeId), signal, () => abortError(signal))
     if (!member) throw unavailable(`node ${request.nodeId} is not a member of the swarm`)
     const { name } = member
     if (member.isDown && !request.isCutOff) throw unavailable(`node ${name} is down`)
-    const direct = request.isCutOff
-      ? await this.deps.connections.connect(member, cutOffTimeoutMs, signal)
-      : await this.connectDirectly(member, signal)
+    const direct =
+      request.isCutOff || address
+        ? await this.deps.connections.connect(member, cutOffTimeoutMs, signal)
+        : await this.connectDirectly(member, signal)
     const stream = direct ? await sendOpen(direct, member, request, signal) : await this.relay(member, request, signal)
     stream.peer = `node ${name}`
     const listener = onAbort(signal, () => stream.cut(abortError(signal)))

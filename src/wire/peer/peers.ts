@@ -9,6 +9,8 @@ export interface PeerRequest {
   request: unknown
   /** The node has no manager. It is called although it counts as down, and nobody can relay. */
   isCutOff?: boolean
+  /** Where the node listens, for a caller that has no manager to ask. Nobody can relay. */
+  address?: { host: string; port: number }
 }
 
 /** A stream that another node wants to open. */

@@ -286,8 +286,10 @@ export class OverlayDriver implements NetworkDriver {
 
   /** Ends encryption, unless a network here, or one that the host itself may use, needs it. */
   async removeEncryptionLeftovers(kept: readonly StoredNetwork[]): Promise<void> {
-    if (!kept.some(({ id, options }) => usesTunnels(options) && listNetns(this.folder).includes(id)))
-      await this.encryption.removeLeftovers()
+    const encrypted = kept.filter(({ options }) => usesTunnels(options))
+    // After a boot the keys stay, because the other nodes learn new ones only from a leader.
+    if (!encrypted.some(({ id }) => listNetns(this.folder).includes(id)))
+      await this.encryption.removeLeftovers({ keepsKeys: encrypted.length > 0 })
   }
 
   /** Closes sockets. The devices stay. */

@@ -212,8 +212,8 @@ export class Encryption implements Disposable {
   }
 
   /** After a start, removes what an earlier daemon left, unless a network uses it. */
-  async removeLeftovers(): Promise<void> {
-    if (this.users.size === 0 && !this.wanted) await this.end()
+  async removeLeftovers({ keepsKeys }: { keepsKeys: boolean }): Promise<void> {
+    if (this.users.size === 0 && !this.wanted) await this.exclusively(() => this.tearDown(keepsKeys))
   }
 
   /** Removes everything, including the keys. */
@@ -319,7 +319,7 @@ export class Encryption implements Disposable {
     }
   }
 
-  private async tearDown(): Promise<void> {
+  private async tearDown(keepsKeys = false): Promise<void> {
     const { tunnels } = this
     const had = tunnels.length > 0
     this.tunnels = []
@@ -331,7 +331,7 @@ export class Encryption implements Disposable {
     else for (const slot of ['a', 'b'] as const) await this.deps.tunnels.remove(slot)
     this.routed.clear()
     this.leaving.clear()
-    await this.store.clear()
+    if (!keepsKeys) await this.store.clear()
     Object.assign(this, {
       paths: { keys: new Map(), tunnels: new Map() },
       handshakes: () => 0,
