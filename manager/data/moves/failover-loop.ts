@@ -16,6 +16,7 @@ import type { StepDeps } from './steps.js'
 import { findFailoverObstacle, findManualCause, listWriters } from '../rules/failover-policy.js'
 import { explainWaitForHost, hasLastCopy } from '../rules/orderly-stops.js'
 import { stoppedAfterMs, stopsInMs, type Absence, type LeaseDeps } from '../../orchestrator/cut-off-tasks.js'
+import { listStandbyReaders } from '../../stack-copies/rules/standby-moments.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
@@ -120,7 +121,10 @@ class FailoverLoop implements LoopHandler {
       } else if (this.isOver(view, standby.id, known))
         this.promotions.start(standby.id, { standbyId: standby.id, outage: known })
     }
-    this.lastCopies.cancelWhere(({ outage }, id) => this.outages.get(id) !== outage)
+    // A restore needs the copy that it reads until it has ended.
+    this.lastCopies.cancelWhere(
+      ({ outage }, id) => this.outages.get(id) !== outage || listStandbyReaders(view, id).length > 0,
+    )
     if (standbys.length > 0) this.loop.wakeWithin('check', checkPeriodMs, () => (this.isDue = true))
   }
 
