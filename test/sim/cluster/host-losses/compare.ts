@@ -13,6 +13,8 @@ export function compare(
   name: string,
   stacks: readonly SeededStack[],
   seen: ReadonlyMap<string, Observation>,
+  /** The service whose deployment a failover has repeated. */
+  repeatedName?: string,
 ): string[] {
   const ofStack = (stack: string): Observation[] =>
     [...seen.values()].filter(
@@ -36,6 +38,8 @@ export function compare(
     if (backAfterMs !== undefined && !isForetold) wrong.push(`${serviceName} was interrupted`)
     if (backAfterMs === undefined && isForetold && needed.length === 0) wrong.push(`${serviceName} was not interrupted`)
     const isReduced = replicas < replicasBefore && (!isGlobal(service) || loss.LacksQuorum === true)
+    // A deployment also fills the slots that a restart policy leaves empty.
+    if (!isReduced && serviceName === repeatedName) continue
     if (isReduced !== loss.Reduced.includes(serviceName))
       wrong.push(`${serviceName} has ${replicas} of ${replicasBefore} replicas`)
   }

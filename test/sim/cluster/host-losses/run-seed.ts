@@ -17,6 +17,7 @@ import type { SimHost } from '../host.js'
 import { Outside } from '../pairs/outside.js'
 import { epochMs } from '../process.js'
 import { compare } from './compare.js'
+import { Migrations } from './migrations.js'
 import { runWithWriters, watchOutage, type Failure } from './outage.js'
 import { StackDrawer, type SeededStack } from './stacks.js'
 
@@ -35,9 +36,10 @@ class HostsWithPaths extends Outside {
 
 /**
  * Deploys seeded stacks into a seeded swarm, and takes some hosts away in turn. Throws unless each time that happens
- * which the forecast has said.
+ * which the forecast has said. With `migrates`, each host goes right after a deployment with a migration. Returns how many
+ * of those a failover has repeated.
  */
-export async function checkForecast(seed: number, failure: Failure): Promise<void> {
+export async function checkForecast(seed: number, failure: Failure, { migrates = false } = {}): Promise<number> {
   const cluster = new SimCluster(seed, process.env['LOSS_LOG'] ? console.log : undefined)
   try {
     const { rng } = cluster
@@ -55,14 +57,18 @@ export async function checkForecast(seed: number, failure: Failure): Promise<voi
       if (stack.services.some((one) => one.name.endsWith('_worker'))) cluster.sharedVolumes.add(`${stack.name}_rows`)
       if (await deploy(cluster, stack)) stacks.push(stack)
     }
-    let checked = 0
+    const migrations = migrates ? new Migrations(cluster) : undefined
+    let [checked, repeated] = [0, 0]
     for (const host of shuffled(rng, cluster.hosts).slice(0, lossesPerSeed)) {
-      checked += await checkLoss(cluster, stacks, host, failure)
+      checked += await checkLoss(cluster, stacks, host, failure, migrations)
+      repeated += stacks.filter(({ name }) => (migrations?.examine(name).runs ?? 0) > 1).length
+      if (migrations) migrations.lost = undefined
       if (failure === 'power cut') host.start()
       else cluster.wire.heal()
       await cluster.until('a leader', 60_000, () => cluster.leader !== undefined)
     }
     if (checked === 0 && stacks.length > 0) throw new Error(`seed ${seed}: no stack has had a forecast`)
+    return repeated
   } finally {
     cluster.end()
   }
@@ -78,9 +84,19 @@ async function call<T>(cluster: SimCluster, work: (control: Control) => Promise<
 }
 
 /** A stack that needs another joins its network. Returns false, and leaves nothing, unless all of its replicas come to run. */
-async function deploy(
+async function deploy(cluster: SimCluster, stack: SeededStack): Promise<boolean> {
+  if (await apply(cluster, stack, 30_000)) return true
+  for (const { name } of stack.services)
+    await call(cluster, (control) => control.removeService(name)).catch(() => undefined)
+  await cluster.run(15_000)
+  return false
+}
+
+/** Returns as soon as the deployment has worked, and with false after the timeout. */
+async function apply(
   cluster: SimCluster,
   { name: stack, hasDefaults, services, needs }: SeededStack,
+  timeoutMs: number,
 ): Promise<boolean> {
   const networks = [`${stack}_default`, ...(needs === undefined ? [] : [`${needs}_default`])]
   const attach = (spec: ServiceSpec): ServiceSpec => ({
@@ -101,11 +117,8 @@ async function deploy(
   if (errors.length > 0) throw new Error(`seed ${cluster.seed}: ${stack} is refused: ${errors.join('; ')}`)
   const hasWorked = (): boolean =>
     cluster.leader?.store.view().get('stack', stack)?.revisions.at(-1)?.outcome === 'completed'
-  await cluster.run(30_000, hasWorked)
-  if (hasWorked()) return true
-  for (const { name } of services) await call(cluster, (control) => control.removeService(name)).catch(() => undefined)
-  await cluster.run(15_000)
-  return false
+  await cluster.run(timeoutMs, hasWorked)
+  return hasWorked()
 }
 
 async function readForecast(cluster: SimCluster, stacks: readonly SeededStack[]): Promise<Forecast> {
@@ -122,14 +135,21 @@ async function checkLoss(
   stacks: readonly SeededStack[],
   host: SimHost,
   failure: Failure,
+  migrations: Migrations | undefined,
 ): Promise<number> {
   await runWithWriters(cluster, 70_000)
-  const forecast = await readForecast(cluster, stacks)
+  let forecast = await readForecast(cluster, stacks)
   const passing = [...forecast.values()].flat().flatMap(({ Causes }) => Causes.filter(isPassingCause))
   if (passing.length > 0) cluster.violate(`a cause does not pass: ${JSON.stringify(passing)}`)
   checkWarnings(cluster, stacks, forecast)
   // The forecast holds for any moment between two copies.
   await runWithWriters(cluster, cluster.rng.below(20_000))
+  if (migrations) {
+    for (const next of stacks.flatMap((stack) => migrations.nextVersionOf(stack, host) ?? []))
+      if (!(await apply(cluster, next, 120_000))) cluster.violate(`the migration of ${next.name} does not end`)
+    forecast = await readForecast(cluster, stacks)
+    migrations.lost = host
+  }
   const said = [...forecast].flatMap(([name, losses]) =>
     losses.filter(({ Hosts }) => Hosts[0] === host.name).map((loss) => ({ name, loss })),
   )
@@ -137,7 +157,9 @@ async function checkLoss(
   const backMs = Math.max(0, ...said.map(({ loss }) => (loss.BackSeconds ?? 0) * 1000))
   const seen = await watchOutage(cluster, host, failure, Math.max(watchMinMs, backMs + 10_000))
   for (const { name, loss } of said) {
-    const wrong = compare(loss, name, stacks, seen)
+    const { runs = 0, isLacking } = migrations?.examine(name) ?? {}
+    const wrong = compare(loss, name, stacks, seen, runs > 1 ? `${name}_web` : undefined)
+    if (isLacking) wrong.push('its database lacks the last migration')
     if (wrong.length > 0)
       cluster.violate(`${name} without ${host.name}: ${wrong.join(', ')}. The forecast was ${JSON.stringify(loss)}`)
   }
