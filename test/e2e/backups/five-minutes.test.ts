@@ -7,6 +7,7 @@ import { incrementalEveryMs } from '#model/backups/stack-backup-record.js'
 import { powerCut } from '../../lab/faults.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { Lab } from '../../lab/lab.js'
+import { skepProgram } from '../../lab/skep-in-process.js'
 import { printLogs } from '../../lab/swarm.js'
 import { Pgbench } from '../../support/data/pgbench.js'
 import { eventually } from '../../support/eventually.js'
@@ -81,7 +82,9 @@ describe(`the only server, destroyed under a writer (LIVES_ON_MS=${livesOnMs})`,
     await load?.stop()
     const bare = lab.host(2)
     await bare.startDaemon()
-    await bare.runSkepOk(['swarm', 'init', '--from', pathOf('recovery')], { timeoutMs: 500_000 })
+    await bare.runOk(process.execPath, [skepProgram, 'swarm', 'init', '--from', pathOf('recovery')], {
+      timeoutMs: 500_000,
+    })
     const recovered = new Pgbench(lab.outside, { address: bare.ipv4, port: 5432 })
     recovered.acknowledged.push(...(load?.acknowledged ?? []))
     await recovered.assertIntact({ lostSinceMs: lostAtMs - incrementalEveryMs })
