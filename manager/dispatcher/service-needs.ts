@@ -1,6 +1,6 @@
 import { compileTemplate } from '#base/template/template.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import type { Node } from '#model/node.js'
+import { NodeState, type Node } from '#model/node.js'
 import { listPinnedBuilds, mountedIdsOf, pinnedIdsOf } from '#model/images/pinned-image.js'
 import { isUpdateOver, type ServiceSpec, type TaskSpec } from '#model/service.js'
 import type { ServiceNeeds, VolumeProtection } from '#model/services/service-needs.js'
@@ -61,12 +61,22 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
     tx.byIdPrefix('volumeLocation', volumeLocationId(name), Infinity).every(({ nodeId }) => nodeId === node.id)
   const asked = new Set(volumes)
   const named = [...users].filter(([name]) => asked.has(name) && isOnlyHere(name))
+  const copied = volumes.filter((name) => !mounted.has(name) && hasDefaultCopy(tx, node, name))
   return {
+    ...(copied.length > 0 && { copied: { volumes: copied } }),
     ...(named.length > 0 && { users: { services: Object.fromEntries(named) } }),
     volumes: volumes.filter((name) => mounted.has(name)),
     images: [...images],
     ...(protection.stacks.length > 0 && { protection }),
   }
+}
+
+/** A copy on a node that is away cannot be waited for. */
+function hasDefaultCopy(tx: ReadTx, node: Node, volume: string): boolean {
+  const isReady = (id: string): boolean => tx.get('node', id)?.status.state === NodeState.ready
+  return tx
+    .standbysOfVolume(volume)
+    .some(({ isDefault, primaryId, holderIds }) => isDefault && primaryId === node.id && holderIds.some(isReady))
 }
 
 /**

@@ -63,6 +63,7 @@ export async function removeStackVolumes(
     if (needs.unanswered) throw unavailable('no manager has answered which volumes services need: try again')
     if (needs.protection?.stacks.includes(stack)) throw protectedError(stack, 'its volumes cannot be removed')
     for (const name of names) {
+      if (needs.copied?.volumes.includes(name) && clock.monotonicMs() < deadlineMs) continue
       try {
         const isNeeded = needs.volumes.includes(name)
         results.set(

@@ -9,7 +9,9 @@ import { KeptRoom } from '#engine/volume/kept/kept-room.js'
 import { KeptSweeper } from '#engine/volume/kept/kept-sweeper.js'
 import { drillCopyNameOf, rehearsalNameOf } from '#model/stacks/stack-seal.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { removeStackVolume } from '#node/stack-volumes.js'
+import type { PruneLimits } from '#model/services/service-needs.js'
+import { removeStackVolume, removeStackVolumes } from '#node/stack-volumes.js'
+import { systemClock } from '#sys/system-clock.js'
 import { ManualClock } from '../support/clocks/manual-clock.js'
 import { VolumeHost } from '../support/data/volume-host.js'
 import { eventually } from '../support/eventually.js'
@@ -268,5 +270,17 @@ describe('the removed volumes of a host', () => {
     protection.stacks = []
     assert.deepEqual([(await purge('shop')).length, listKept().length], [0, 1])
     assert.deepEqual([(await purge('shop_eu')).length, listKept().length], [1, 0])
+  })
+
+  it('stay until their default standby copy has gone, which would otherwise outlive a purge', async () => {
+    await host.write('shop_db', 'monday', 'shop')
+    const wasThere: boolean[] = []
+    const listNeeds = async (volumes: string[]): Promise<PruneLimits> => {
+      const count = wasThere.push(host.volumes.has('shop_db'))
+      return { volumes: [], images: [], ...(count === 1 && { copied: { volumes } }) }
+    }
+    const node = { clock: systemClock, engine: { list: async () => [] }, volumes: host.volumes, listNeeds }
+    await removeStackVolumes(node, 'shop', new AbortController().signal)
+    assert.deepEqual([wasThere, host.volumes.has('shop_db')], [[true, true], false])
   })
 })

@@ -13,6 +13,11 @@ export interface ServiceNeeds {
    * on another node too, because a user has to remove one of the two.
    */
   users?: { services: Record<string, string> }
+  /**
+   * Those that no service mounts any more, and whose default standby copy is about to go. Its node would keep that copy as
+   * an old one if the original went first.
+   */
+  copied?: { volumes: string[] }
 }
 
 /** The volumes that nobody may remove. Only a node knows the stack in a volume's label. */

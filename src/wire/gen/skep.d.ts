@@ -41939,6 +41939,9 @@ export namespace skep {
             /** ServiceNeeds users. */
             users?: (skep.v1.VolumeUsers.$Properties|null);
 
+            /** ServiceNeeds copied. */
+            copied?: (skep.v1.RetiringCopies.$Properties|null);
+
             /**
              * Creates a new ServiceNeeds instance using the specified properties.
              * @param [properties] Properties to set
@@ -41986,12 +41989,80 @@ export namespace skep {
                 /** ServiceNeeds users */
                 users?: (skep.v1.VolumeUsers.$Properties|null);
 
+                /** ServiceNeeds copied */
+                copied?: (skep.v1.RetiringCopies.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ServiceNeeds. */
             type $Shape = skep.v1.ServiceNeeds.$Properties;
+        }
+
+        /**
+         * Properties of a RetiringCopies.
+         * @deprecated Use skep.v1.RetiringCopies.$Properties instead.
+         */
+        interface IRetiringCopies extends skep.v1.RetiringCopies.$Properties {
+        }
+
+        /** Represents a RetiringCopies. */
+        class RetiringCopies {
+
+            /**
+             * Constructs a new RetiringCopies.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RetiringCopies.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RetiringCopies volumes. */
+            volumes: string[];
+
+            /**
+             * Creates a new RetiringCopies instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RetiringCopies instance
+             */
+            static create(properties: skep.v1.RetiringCopies.$Shape): skep.v1.RetiringCopies & skep.v1.RetiringCopies.$Shape;
+            static create(properties?: skep.v1.RetiringCopies.$Properties): skep.v1.RetiringCopies;
+
+            /**
+             * Encodes the specified RetiringCopies message. Does not implicitly {@link skep.v1.RetiringCopies.verify|verify} messages.
+             * @param message RetiringCopies message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RetiringCopies.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RetiringCopies message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RetiringCopies & skep.v1.RetiringCopies.$Shape} RetiringCopies
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RetiringCopies & skep.v1.RetiringCopies.$Shape;
+        }
+
+        namespace RetiringCopies {
+
+            /** Properties of a RetiringCopies. */
+            interface $Properties {
+
+                /** RetiringCopies volumes */
+                volumes?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RetiringCopies. */
+            type $Shape = skep.v1.RetiringCopies.$Properties;
         }
 
         /**

@@ -64860,6 +64860,7 @@ export const skep = $root.skep = (() => {
             ServiceNeeds.prototype.allowsCleanup = null;
             ServiceNeeds.prototype.protection = null;
             ServiceNeeds.prototype.users = null;
+            ServiceNeeds.prototype.copied = null;
 
             let $oneOfFields;
 
@@ -64892,6 +64893,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.VolumeProtection.encode(message.protection, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.users != null)
                     $root.skep.v1.VolumeUsers.encode(message.users, writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.copied != null)
+                    $root.skep.v1.RetiringCopies.encode(message.copied, writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -64960,6 +64963,12 @@ export const skep = $root.skep = (() => {
                             message.users = $root.skep.v1.VolumeUsers.decode(reader, reader.size(), $undefined, _depth + 1, message.users);
                             continue;
                         }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.copied = $root.skep.v1.RetiringCopies.decode(reader, reader.size(), $undefined, _depth + 1, message.copied);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -64978,6 +64987,93 @@ export const skep = $root.skep = (() => {
             };
 
             return ServiceNeeds;
+        })();
+
+        v1.RetiringCopies = (function() {
+
+            const RetiringCopies = function (properties) {
+                this.volumes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RetiringCopies.prototype.volumes = $util.emptyArray;
+
+            RetiringCopies.create = function(properties) {
+                return new RetiringCopies(properties);
+            };
+
+            RetiringCopies.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        writer.uint32(10).string(message.volumes[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RetiringCopies.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.RetiringCopies();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RetiringCopies;
         })();
 
         v1.VolumeUsers = (function() {
