@@ -112,7 +112,12 @@ describe('the increments of a backup', function () {
         users: [],
       }
       const timeMs = Date.now() - (at < 2 ? 3 * dayMs : 1_000) + at
-      const description = { ...sampleDescription({ stack: 'shop', timeMs }), data: [group], images: [], isIncremental: true }
+      const description = {
+        ...sampleDescription({ stack: 'shop', timeMs }),
+        data: [group],
+        images: [],
+        isIncremental: true,
+      }
       ids.push((await catalog.saveStack(description)).id)
     }
     await catalog.checkAndExpire([])

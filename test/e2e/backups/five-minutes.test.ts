@@ -7,7 +7,6 @@ import { incrementalEveryMs } from '#model/backups/stack-backup-record.js'
 import { powerCut } from '../../lab/faults.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { Lab } from '../../lab/lab.js'
-import { skepProgram } from '../../lab/skep-in-process.js'
 import { printLogs } from '../../lab/swarm.js'
 import { Pgbench } from '../../support/data/pgbench.js'
 import { eventually } from '../../support/eventually.js'
@@ -82,7 +81,7 @@ describe(`the only server, destroyed under a writer (LIVES_ON_MS=${livesOnMs})`,
     await load?.stop()
     const bare = lab.host(2)
     await bare.startDaemon()
-    await bare.runOk(process.execPath, [skepProgram, 'swarm', 'init', '--from', pathOf('recovery')], {
+    await bare.runSkepOk(['-H', `unix://${bare.socketPath}`, 'swarm', 'init', '--from', pathOf('recovery')], {
       timeoutMs: 500_000,
     })
     const recovered = new Pgbench(lab.outside, { address: bare.ipv4, port: 5432 })
