@@ -337,6 +337,14 @@ describe('a backup without room for a full copy', function () {
       assert.deepEqual(await host.backups.list({ ...access, ...call, volume: 'data' }), [])
     })
 
+    it('reads again if restic has saved a link that was vanishing, because it could not restore that', async () => {
+      runShell(folder, 'ln -s file link')
+      const error = { message: 'incomplete metadata for data/link: readlink data/link: no such file or directory' }
+      const line = JSON.stringify({ message_type: 'error', error, during: 'archival', item: 'data/link' })
+      await save([data], { around: `$restic; [ $run != 1 ] || { rm link; echo '${line}' >&2; false; } || (exit 3)` })
+      assert.equal(listReads().length, 2)
+    })
+
     it('does not follow a link that takes the place of a directory', async () => {
       const around = `cat ${host.top}/disk/host/work/data/outside/hostname 2>${host.top}/refusal; $restic`
       await save([data], { before: 'ln -s /etc outside', around })

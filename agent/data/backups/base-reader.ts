@@ -18,6 +18,9 @@ import { toPattern, type ResticEnd } from './restic.js'
 /** restic has failed on files that were there all the time. The parent may be damaged, so a run without it may succeed. */
 export class DamagedParentError extends StaleBaseError {}
 
+/** A current restic saves such a link without a target, and fails to restore that. 0.14 leaves it out. */
+const vanishedLinkPattern = /^incomplete metadata for .*: readlink /s
+
 export interface BaseAttempt {
   mayDeleteKept: boolean
   mayUseParent: boolean
@@ -43,6 +46,7 @@ export class BaseReader implements LiveReading {
   private writingSinceMs = 0
   /** As `NAME/PATH`. */
   private unread: string[] = []
+  private hasEmptyLink = false
   private end: ResticEnd | undefined
 
   constructor(
@@ -95,7 +99,8 @@ export class BaseReader implements LiveReading {
     const isSettled = await call.settleWrites(sources)
     await mkdir(workFolder, { recursive: true, mode: 0o700 })
     const top = `${await realpath(workFolder)}/`
-    const onUnread = (item: string): void => {
+    const onUnread = (item: string, message: string): void => {
+      this.hasEmptyLink ||= vanishedLinkPattern.test(message)
       if (this.unread.length <= 2 * patchSizeMax.names)
         this.unread.push(item.startsWith(top) ? item.slice(top.length) : item)
     }
@@ -103,6 +108,7 @@ export class BaseReader implements LiveReading {
     await this.run.describe(names, clock.nowMs(), totalBytes)
     const read = (): Promise<ResticEnd> => {
       this.unread = []
+      this.hasEmptyLink = false
       return this.run.saveData(sources, this.listFlags(top, doubtfulSinceMs), { signal, onUnread })
     }
     this.end = await read()
@@ -119,6 +125,7 @@ export class BaseReader implements LiveReading {
   /** Call it after the moment. A file that restic could not read is no loss if its name was created, removed or moved. */
   checkComplete(): void {
     const { end, unread, sources } = this
+    if (this.hasEmptyLink) throw new StaleBaseError('its symbolic links vanish while they are read')
     const isCovered = (item: string): boolean =>
       sources.some((source) => item.startsWith(`${source.name}/`) && source.hasReplaced(item.slice(source.name.length)))
     if (end?.code !== 3 || (unread.length > 0 && unread.length <= 2 * patchSizeMax.names && unread.every(isCovered)))

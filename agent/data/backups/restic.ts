@@ -96,8 +96,8 @@ export interface ResticOptions {
   stopAt?: RegExp
   /** Gets each line of standard output that is JSON. */
   onJson?(value: unknown): void
-  /** Gets the path of each file that `backup --json` could not save. */
-  onUnread?(path: string): void
+  /** Gets the path of each file that `backup --json` could not save whole, and restic's message. That may be empty. */
+  onUnread?(path: string, message: string): void
   /** `stop` ends restic, which then has no exit code of success. */
   onLine?(line: string, stop: () => void): void
 }
@@ -297,10 +297,10 @@ function summarize(stderr: string): string {
 }
 
 /** The scan, which only estimates the size, meets errors of its own. */
-function reportUnread(line: string, onUnread: (path: string) => void): void {
+function reportUnread(line: string, onUnread: (path: string, message: string) => void): void {
   try {
-    const { during, item } = JSON.parse(line) as { during?: string; item?: string }
-    if (during === 'archival') onUnread(item ?? '')
+    const { during, item, error } = JSON.parse(line) as { during?: string; item?: string; error?: { message?: string } }
+    if (during === 'archival') onUnread(item ?? '', error?.message ?? '')
   } catch {
     // Warnings are plain text.
   }
