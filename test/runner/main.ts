@@ -83,7 +83,8 @@ function sweep(): void {
   })
 }
 
-compileSources()
+// A few files are quicker with only what they import.
+if (jobs.length > size) compileSources()
 console.log(
   `Running ${jobs.length} files and checks, up to ${size} at once. Output and times: ${relative('.', resultsFolder)}`,
 )

@@ -21,10 +21,11 @@ const outputMaxBytes = 2 ** 19
 
 /**
  * A worker has all of the source in its heap. With V8's defaults, the buffers of tests make it mark that heap again and again,
- * and forget compiled code that the next file needs. Parallel marking gains nothing while all CPUs are busy.
+ * and forget compiled code that the next file needs. Parallel marking gains nothing while all CPUs are busy. A still
+ * larger heap would slow down the start of every program, which begins as a copy of the worker.
  */
 const heapFlags = [
-  ...['--min-semi-space-size=32', '--max-semi-space-size=32', '--initial-old-space-size=1024'],
+  ...['--min-semi-space-size=16', '--max-semi-space-size=16', '--initial-old-space-size=320'],
   ...['--external-memory-accounted-in-global-limit', '--no-flush-bytecode', '--single-threaded-gc'],
 ]
 
