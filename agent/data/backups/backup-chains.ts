@@ -11,9 +11,8 @@ import type { FollowedSource, LiveSource } from '#engine/volume/patch/live-sourc
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { toResticId } from '#model/backups/increment-id.js'
 import type { VolumeBackup } from '#model/data/volume-backup.js'
-import { idsPerCommandMax } from './catalog/inventory.js'
 import type { ResticRepository } from './repository.js'
-import type { Manifest } from './snapshots.js'
+import { idsPerCommandMax, type Manifest } from './snapshots.js'
 import type { SortedSources } from './stack-sources.js'
 
 /** A restore applies each increment, at about the cost of downloading this much besides. */

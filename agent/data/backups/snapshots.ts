@@ -30,6 +30,9 @@ export const incrementTag = 'skep-increment'
 /** Beside the manifest. It has a directory for each volume with a patch. No volume's name begins with a dot. */
 export const patchesFolder = '.skep-patch'
 
+/** Keeps a command far below the kernel's limit. */
+export const idsPerCommandMax = 1_000
+
 /** The clocks of hosts may differ by this much. */
 const clockSkewMaxMs = 10 * 60_000
 

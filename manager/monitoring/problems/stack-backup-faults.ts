@@ -57,10 +57,15 @@ function incrementalFaults(tx: ReadTx): Fault[] {
       subject: swarmSubject,
       level: 'problem',
       message: `The changes of stack ${shown.id} since ${since} are in no backup. ${asSentence(shown.incrementalFailure?.error ?? '')}${rest}`,
-      remedy: 'Fix the cause, then run "skep backup now".',
+      remedy: adviseBackup('failed', swarmSubject),
       nodeId: findDeadHostId(tx, [shown, ...others]),
     },
   ]
+}
+
+function adviseBackup(state: BackupStatus['State'], subject: Fault['subject']): string {
+  const lead = state === 'failed' ? 'Fix the cause, then run' : 'To see what it waits for, run'
+  return `${lead} "skep backup now${subject.id && ` ${subject.id}`}".`
 }
 
 /** Empty unless all of these have data on one host that is dead. */
@@ -85,12 +90,11 @@ function toFaults(tx: ReadTx, subject: Fault['subject'], all: readonly LateBacku
   const nameOf = ({ record: { id } }: LateBackup): string => (id === wholeSwarm ? 'the swarm' : `stack ${id}`)
   const others = all.filter((one) => one !== shown).map(nameOf)
   const rest = others.length > 0 ? ` The backups of ${listSome(others)} are late too.` : ''
-  const lead = status.State === 'failed' ? 'Fix the cause, then run' : 'To see what it waits for, run'
   return [
     {
       ...fault,
       message: `The backup of ${nameOf(shown)} ${describeLateBackup(status)}${rest}`,
-      remedy: `${lead} "skep backup now${subject.id && ` ${subject.id}`}".`,
+      remedy: adviseBackup(status.State, subject),
       nodeId: findDeadHostId(
         tx,
         all.map(({ record }) => record),

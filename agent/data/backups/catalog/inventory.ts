@@ -4,7 +4,7 @@ import type { UnrecordedData } from '#model/backups/backup-catalog.js'
 import type { CatalogRecord } from '#model/backups/catalog-record.js'
 import { toIncrementId } from '#model/backups/increment-id.js'
 import type { ResticRepository } from '../repository.js'
-import { incrementTag, manifestTag } from '../snapshots.js'
+import { idsPerCommandMax, incrementTag, manifestTag } from '../snapshots.js'
 import { decodeSummary } from './record-format.js'
 
 /** Its value is the record's id. */
@@ -15,9 +15,6 @@ export const imageTag = 'skep-image'
 export const digestTag = 'digest'
 /** restic saves a snapshot even if it could not read some files. One with this tag marks the images of its run as whole. */
 export const imagesDoneTag = 'skep-images-done'
-
-/** Keeps a command far below the kernel's limit. */
-export const idsPerCommandMax = 1_000
 
 /** An entry of `restic snapshots --json`. */
 interface ListedSnapshot {

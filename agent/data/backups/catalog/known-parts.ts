@@ -1,15 +1,7 @@
 import type { ImageKey } from '#model/backups/backup-catalog.js'
 import type { ResticRepository } from '../repository.js'
-import {
-  digestTag,
-  findSnapshots,
-  idsPerCommandMax,
-  imageTag,
-  listRuns,
-  listWholeParts,
-  partIdOf,
-  type StoredRun,
-} from './inventory.js'
+import { idsPerCommandMax } from '../snapshots.js'
+import { digestTag, findSnapshots, imageTag, listRuns, listWholeParts, partIdOf, type StoredRun } from './inventory.js'
 
 /**
  * The snapshots in which a listing has found each part. A listing takes longer with every backup of every stack. With

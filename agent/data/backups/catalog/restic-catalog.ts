@@ -40,10 +40,10 @@ import {
   planNextShare,
   type CheckDeps,
 } from '../repository-checks.js'
+import { idsPerCommandMax } from '../snapshots.js'
 import { explainDamagedRecords, listDamagedRecords } from './damaged-records.js'
 import { listExpiredRecords, listUnneededParts } from './expiry-plan.js'
 import {
-  idsPerCommandMax,
   imageTag,
   listNeededParts,
   listSnapshots,
