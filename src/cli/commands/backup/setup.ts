@@ -92,7 +92,7 @@ export const setup = verb({
 })
 
 const ofIncrements =
-  "A stack's changes are also saved every 5 minutes, and kept for 2 days. That takes their compressed size, and about 15,000 requests a day for a stack that keeps changing."
+  "A stack's changes are also saved every 5 minutes, and kept for 2 days. That takes their compressed size, and about 14,000 requests a day if one volume keeps changing."
 const withoutIncrements = 'Because nothing is deleted, the changes between two backups are not saved.'
 
 function describeForecast({ Keep, TestBytes, CheckBytes }: BackupForecastJson): string {
