@@ -34,6 +34,7 @@ export const foreignMatches: Record<string, Places> = {
     'src/model/monitoring/problem-text.ts': 1,
   },
   restic: {
+    'agent/data/backups/base-reader.ts': 1,
     'agent/data/backups/catalog/damaged-records.ts': 1,
     'agent/data/backups/dead-locks.ts': 1,
     'agent/data/backups/repository-checks.ts': 4,
