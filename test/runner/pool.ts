@@ -21,6 +21,11 @@ export interface PoolOptions {
 }
 
 const emulatedJobMaxMs = 4 * 3_600_000
+/**
+ * Each program that a test starts begins as a copy of its worker. Beyond this size, that costs more than a new worker does.
+ * Files that compute start few programs, and gain from the code that earlier ones have warmed up.
+ */
+const residentBytesMax = { computing: 900 * 2 ** 20, other: 350 * 2 ** 20 }
 const suiteOf = (job: Job): Suite | undefined => ('suite' in job ? job.suite : undefined)
 const emulates = (job: Job): boolean => suiteOf(job)?.emulates === true
 const computes = (job: Job): boolean => !('suite' in job) || job.suite.computes === true
@@ -87,7 +92,8 @@ export class Pool {
     const skipReasons = [...new Set(output.match(new RegExp(`(?<=^${skipPrefix}).*`, 'gm')))]
     onResult({ ...counts, name: job.name, failures, wallSeconds, skipReasons, isLeftOut: stop.aborted }, output)
     // A failed test may leave state in its process that would fail the next file.
-    if (failures.length > 0) this.retire(worker)
+    const isLarge = worker.readResidentBytes() > residentBytesMax[computes(job) ? 'computing' : 'other']
+    if (failures.length > 0 || isLarge) this.retire(worker)
     else this.idle.push({ suite, worker })
   }
 

@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process'
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { noCounts, type Counts } from './result.js'
 import { root, type Job } from './suites.js'
@@ -94,6 +94,15 @@ export class Worker {
     const { counts } = this
     if (how === undefined || signal.aborted) return counts
     return { ...counts, failures: [...counts.failures, `its process ended with ${how}, in: ${this.current}`] }
+  }
+
+  /** 0 once it has ended. See proc_pid_status(5). */
+  readResidentBytes(): number {
+    try {
+      return 1024 * Number(/^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${this.child.pid}/status`, 'utf8'))?.[1] ?? 0)
+    } catch {
+      return 0
+    }
   }
 
   /** Returns the output of the process since the last call. */
