@@ -21,7 +21,7 @@ import { maintenanceKeyPrefix } from '#model/stacks/stack-maintenance.js'
 import type { PeerCall, Peers } from '#wire/peer/peers.js'
 import type { ClusterTables, TableRow } from './network/tables/cluster-tables.js'
 
-/** What a node stores of the tables that a leader has sent. */
+/** A node's record of the tables that a leader has sent. */
 export interface TableHashes {
   hashes: string[]
   /** Some of the other nodes. */

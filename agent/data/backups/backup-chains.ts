@@ -23,7 +23,7 @@ const linksMax = 300
 /** The leader asks about each chain at least hourly. */
 const idleMaxMs = 26 * 3_600_000
 
-/** What the repository has got of one moment. */
+/** A base or an increment, as it was saved in the repository. */
 export interface SavedLink {
   backup: VolumeBackup
   manifest: Manifest
@@ -159,7 +159,7 @@ function encodeKey({ repository, stack, part: { names, bound } }: ChainKey): str
   return JSON.stringify([repository, stack, [...names, ...paths].sort()])
 }
 
-/** Those of the ids, or starts of ids, whose snapshots restic can read. */
+/** Returns the ids whose snapshots restic can read. An id may be shortened. */
 async function listPresent(repository: ResticRepository, ids: readonly string[]): Promise<Set<string>> {
   const lengths = [...new Set(ids.map(({ length }) => length))]
   const present = new Set<string>()

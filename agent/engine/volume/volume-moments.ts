@@ -118,7 +118,7 @@ export class VolumeMoments {
   readonly keptWatches: KeptWatches
   /** What a snapshot's comparison has found in data without a watch. */
   readonly mismatch: RecentMismatch
-  /** What others keep from one moment to the next. `sweep` includes it. */
+  /** The objects that keep watches from one moment to the next. `sweep` sweeps them too. */
   readonly keepers = new Set<{ sweep(): void }>()
   /** By the name of the source. */
   private readonly strains = new Map<string, Strain>()

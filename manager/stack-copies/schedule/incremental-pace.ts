@@ -46,7 +46,7 @@ export class IncrementalPace {
 
   noteRun(stack: string, end: IncrementalEnd, doBackupsExpire: boolean): void {
     const costMs = (end.snapshotCount * dayMs) / snapshotsPerDay[doBackupsExpire ? 'usual' : 'withoutExpiry']
-    // What one period has left unused may be spent at once.
+    // The allowance of one period may be spent at once.
     this.resumesAtMs = Math.max(this.resumesAtMs, end.endedMs - incrementalEveryMs) + costMs
     this.dueMs.set(stack, findNextMs(end))
   }

@@ -200,7 +200,7 @@ class StackBackupLoop implements LoopHandler {
     this.startIncrementals(view, place, surveys)
   }
 
-  /** Those that are the latest come first. */
+  /** The stack that is most overdue comes first. */
   private startIncrementals(view: ReadTx, place: BackupPlace, surveys: readonly Survey[]): void {
     const { clock } = this.deps
     if (holdsSchedules(view) || !takesIncrements(view) || this.findTurnHolder()) return

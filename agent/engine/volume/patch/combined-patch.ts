@@ -10,7 +10,7 @@ export interface CombinedFile extends PatchedFile {
   basePath: ByteString | undefined
 }
 
-/** What several patches, one after the other, make of a base. Its blocks are theirs, laid end to end. */
+/** One patch with the effect of several in their order. Its blocks are theirs, laid end to end. */
 export class CombinedPatch {
   /** A directory comes before its content. */
   readonly entries = new Map<ByteString, { isReplaced: boolean; file?: CombinedFile | undefined }>()
