@@ -36,7 +36,7 @@ export class VolumeMoveControl {
     const id = await store.update((tx) => {
       const source = resolve(tx, 'node', sourceRef)
       const target = resolve(tx, 'node', targetId)
-      const planned = new MovePlanner(tx, source).planTo([volume], target)
+      const planned = new MovePlanner(tx, source).planWithStack(volume, target)
       const problem = findShare(tx, volume, source) ?? (planned.problem || findUnready([source, target]))
       if (problem) throw conflict(`cannot move the volume ${volume}: ${problem}`)
       return createMove(tx, this.deps, planned, 'user')

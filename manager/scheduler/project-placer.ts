@@ -5,7 +5,7 @@ import { isRebooting, rebootGraceMs } from '#model/hosts/reboot.js'
 import { isUnreachable } from '#model/hosts/unreachable-host.js'
 import { Availability, nodeName, NodeState, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
-import { isSingleOfProject, isSingleWithFailover, type TaskGroup } from '#model/stacks/task-groups.js'
+import { isSingleOfProject, type TaskGroup } from '#model/stacks/task-groups.js'
 import { isPlaced, isWanted, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import type { Filter } from './filters/filter.js'
@@ -33,7 +33,7 @@ interface Swarm {
 /**
  * Places those tasks that no volume ties to a node. In this order, a task goes to the node of its group, to its own last
  * node, to the node of its stack, and to the emptiest node that has room for the whole stack. Without the defaults of
- * `skep deploy`, only shared data, `x-failover` and its own files lead it, and it is spread otherwise.
+ * `skep deploy`, only shared data, the stack's other volumes and its own files lead it, and it is spread otherwise.
  */
 export class ProjectPlacer {
   private readonly places: ProjectNodes
@@ -52,7 +52,7 @@ export class ProjectPlacer {
     const service = groups.serviceOf(task)
     if (!service) return undefined
     const group = groups.of(task)
-    if (!group && !service.spec.defaults && !isSingleWithFailover(service.spec))
+    if (!service.spec.defaults && !groups.isKeptTogether(service))
       return this.returnToFiles(task, service)
     const last = this.places.ofSlot(service, task.slot)
     const decision =
@@ -147,7 +147,7 @@ export class ProjectPlacer {
     preferred: readonly NodeInfo[],
   ): Decision | undefined {
     const { nodes, homes } = this.swarm
-    const isKept = group !== undefined || isSingleOfProject(service.spec) || isSingleWithFailover(service.spec)
+    const isKept = homes.groups.isKeptTogether(service)
     const stack = isKept ? homes.groups.listKeptTogether(service) : []
     const proxies = service.spec.defaults ? this.places.listProxies(isKept ? stack : [service]) : []
     const isHomeless = (one: Service): boolean => {

@@ -3,8 +3,8 @@ import type { NodeId } from '#model/ids.js'
 import { Availability, diskFaultOf, hasFailedDisk, nodeName, NodeState, type Node } from '#model/node.js'
 import { isOpenProblem, problemId } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { isSingleOfProject, isSingleWithFailover, mayJoinGroup } from '#model/stacks/task-groups.js'
 import type { Task } from '#model/task.js'
 import type { Activity } from '../../stacks/rules/operations/activities.js'
 import { explainActivity } from '../../stacks/rules/operations/activity-text.js'
@@ -19,6 +19,7 @@ import type { ReadTx } from '../../store/store.js'
 import { suggestCopies } from '../rules/promotion-hint.js'
 import { findDirectoryObstacle } from '../rules/directory-homes.js'
 import { tasksUsingVolumes } from '../rules/moving-tasks.js'
+import { StackGroups } from '../rules/stack-groups.js'
 import { VolumeHomes } from '../rules/volume-homes.js'
 
 /**
@@ -56,6 +57,7 @@ function lacksRsync(tx: ReadTx, id: string): boolean {
 export class MovePlanner {
   readonly groups: VolumeGroup[]
   private readonly placer: GroupPlacer
+  private readonly stacks: StackGroups
   /** The node to which the first volumes of each project go, by stack. */
   private readonly projectTargets = new Map<string, string>()
 
@@ -70,6 +72,7 @@ export class MovePlanner {
     const groups = groupsOn(tx, source.id)
     this.groups = hasFailedDisk(source) ? groups.map(({ volumes, slots }) => ({ volumes, slots })) : groups
     this.placer = new GroupPlacer(tx, moveId, hosts)
+    this.stacks = new StackGroups(tx)
   }
 
   /** Plans as if the node were drained. */
@@ -98,9 +101,7 @@ export class MovePlanner {
   /** The move to the node that the scheduler would choose, but a member of a cluster rather stays away than shares a host. */
   chooseDrainTarget(group: VolumeGroup, excludedIds: readonly string[] = []): PlannedMove {
     const exclude = this.excluding(excludedIds, notActive)
-    const spec = group.slots.find(({ service }) => mayJoinGroup(service.spec))?.service.spec
-    const isKept = spec && (isSingleOfProject(spec) || isSingleWithFailover(spec) || group.slots.length > 1)
-    const stack = isKept ? spec.labels[stackLabel] : undefined
+    const stack = this.findKeptService(group)?.spec.labels[stackLabel]
     const chosenId = stack === undefined ? undefined : this.projectTargets.get(stack)
     const onlyChosen: Exclusion = (node) => exclude(node) ?? (node.id === chosenId ? undefined : tried)
     const beside = chosenId === undefined ? undefined : this.chooseTargetAmong(group, onlyChosen, 'drain')
@@ -153,6 +154,24 @@ export class MovePlanner {
       target,
       (activity && explainActivity(activity)) ?? this.sourceProblem(group) ?? this.targetProblem(group, target) ?? '',
     )
+  }
+
+  /** As `planTo`, with the other volumes of the stack on the source. Those stay that cannot go to the target. */
+  planWithStack(volume: string, target: Node): PlannedMove {
+    let planned = this.planTo([volume], target)
+    const own = planned.problem === '' ? this.findKeptService(groupWith(this.groups, [volume])) : undefined
+    const kept = new Set<string>(own && this.stacks.listKeptTogether(own).map(({ id }) => id))
+    for (const group of this.groups.filter((one) => kept.has(this.findKeptService(one)?.id ?? ''))) {
+      const joined = this.planTo([...planned.volumes, ...group.volumes], target)
+      if (joined.problem === '') planned = joined
+    }
+    return planned
+  }
+
+  /** A service by which the volumes belong on the node of their stack. A member of a cluster belongs on no such node. */
+  private findKeptService({ slots }: VolumeGroup): Service | undefined {
+    if (slots.some(({ service }) => clusterOf(service.spec))) return undefined
+    return slots.find(({ service }) => this.stacks.isKeptTogether(service))?.service
   }
 
   /** Finds the restore or move that forbids moving these volumes now. A move past its switch only delays the new one. */

@@ -1,5 +1,4 @@
 import { getOrCreate } from '#base/get-or-create.js'
-import { listFailoverMounts } from '#model/data/failover.js'
 import type { VolumeUser } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
@@ -10,8 +9,9 @@ import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import {
   findGroups,
+  isSingle,
   isSingleOfProject,
-  isSingleWithFailover,
+  listCopiedServices,
   type Storage,
   type TaskGroup,
 } from '#model/stacks/task-groups.js'
@@ -24,6 +24,7 @@ const recordsMax = 10
 export class StackGroups {
   private readonly services = new Map<string, Service[]>()
   private readonly groups = new Map<string, Map<string, TaskGroup>>()
+  private readonly copied = new Map<readonly Service[], Set<string>>()
 
   constructor(private readonly tx: ReadTx) {}
 
@@ -42,15 +43,28 @@ export class StackGroups {
 
   /**
    * The services of the stack that belong on one node: its single replicas and its groups. Without the defaults, those are only
-   * this one's group, or all that `x-failover` copies, because a copy is of one moment only on one node.
+   * this one's group, or all that its standby copy has, because a copy is of one moment only on one node.
    */
   listKeptTogether(service: Service): Service[] {
-    const groupOf = ({ id }: Service): Service[] => this.of({ serviceId: id })?.services ?? []
     const all = this.servicesBeside(service)
-    if (service.spec.defaults) return all.filter((one) => isSingleOfProject(one.spec) || groupOf(one).length > 0)
-    const isCopied = (one: Service): boolean =>
-      isSingleWithFailover(one.spec) || groupOf(one).some(({ spec }) => listFailoverMounts(spec).length > 0)
-    return isCopied(service) ? all.filter(isCopied) : groupOf(service)
+    if (service.spec.defaults) return all.filter((one) => isSingleOfProject(one.spec) || this.groupOf(one).length > 0)
+    return this.isCopiedWithStack(service) ? all.filter((one) => this.isCopiedWithStack(one)) : this.groupOf(service)
+  }
+
+  /** Whether the service's tasks belong on the node of its stack or group. Other tasks are spread. */
+  isKeptTogether(service: Service): boolean {
+    return isSingleOfProject(service.spec) || this.groupOf(service).length > 0 || this.isCopiedWithStack(service)
+  }
+
+  private groupOf({ id }: Service): Service[] {
+    return this.of({ serviceId: id })?.services ?? []
+  }
+
+  private isCopiedWithStack(service: Service): boolean {
+    if (!service.spec.task.container?.mounts.length) return false
+    const all = this.servicesBeside(service)
+    const ids = getOrCreate(this.copied, all, () => new Set(listCopiedServices(all).map(({ id }) => id)))
+    return (isSingle(service.spec) && ids.has(service.id)) || this.groupOf(service).some(({ id }) => ids.has(id))
   }
 
   /** All services in the stack of this one. One outside a stack is alone. */

@@ -3,10 +3,11 @@
  * tasks are placed and moved as one. Shared data ties the tasks of any service. The other ties need the defaults of
  * `skep deploy`, because a file for Swarm does not expect one host.
  */
+import { getOrCreate } from '#base/get-or-create.js'
 import { looksLikeEngineSocket } from '../hosts/engine-socket.js'
 import { sharedNamespacesOf } from '../containers/shared-namespaces.js'
 import { boundPathsOf } from '../data/bound-paths.js'
-import { listFailoverMounts } from '../data/failover.js'
+import { listDefaultCopyMounts, listFailoverMounts } from '../data/failover.js'
 import { localVolumesOf, slotCountOf, volumeUserOf } from '../data/local-volumes.js'
 import { isSystemPath } from '../data/task-data.js'
 import { volumePolicyOf } from '../data/volume-policy.js'
@@ -52,13 +53,30 @@ export function replicasShareData(spec: ServiceSpec): boolean {
 
 /** Whether the service has at most one task, which belongs on the node of its stack. */
 export function isSingleOfProject(spec: ServiceSpec): boolean {
-  return spec.defaults !== undefined && mayJoinGroup(spec) && (slotCountOf(spec) ?? 0) <= 1
+  return spec.defaults !== undefined && isSingle(spec)
 }
 
-/** Whether the service has at most one task, whose volumes belong into one standby copy with the others of its stack. */
-export function isSingleWithFailover(spec: ServiceSpec): boolean {
-  return mayJoinGroup(spec) && (slotCountOf(spec) ?? 0) <= 1 && listFailoverMounts(spec).length > 0
+/** Whether the service has at most one task, and nothing keeps that apart from other tasks. */
+export const isSingle = (spec: ServiceSpec): boolean => mayJoinGroup(spec) && (slotCountOf(spec) ?? 0) <= 1
+
+/**
+ * The services of a stack whose volumes belong into one standby copy. A file for Swarm may write out the replicas of a cluster as
+ * `etcd1`, `etcd2` and `etcd3`, and rely on their being spread. So only `x-failover` joins services that look like that.
+ */
+export function listCopiedServices<S extends Member>(stack: readonly S[]): S[] {
+  const volumesByRole = new Map<string, Set<string>>()
+  const rolesOf = ({ spec }: S): { role: string; source: string }[] =>
+    listDefaultCopyMounts(spec).map(({ source, target }) => ({ role: `${programOf(spec)} ${target}`, source }))
+  for (const { role, source } of stack.flatMap(rolesOf)) getOrCreate(volumesByRole, role, () => new Set()).add(source)
+  return stack.filter((one) => {
+    const roles = rolesOf(one)
+    const isTwin = roles.some(({ role }) => (volumesByRole.get(role)?.size ?? 0) > 1)
+    return listFailoverMounts(one.spec).length > 0 || (roles.length > 0 && !isTwin)
+  })
 }
+
+/** The image without its digest, which depends on the client that has deployed the service. */
+const programOf = ({ task }: ServiceSpec): string => task.container?.image.split('@')[0] ?? ''
 
 /**
  * The groups among the services of one stack, by the id of each member. A service that is tied to nothing has none.

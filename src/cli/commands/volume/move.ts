@@ -27,7 +27,7 @@ export const move = verb({
   summary: 'Move a local volume, and the tasks that use it, to another node, or a directory into a volume',
   details: [
     'Copies the data while the tasks run, stops them, copies the last changes, and starts them on NODE.',
-    'The other volumes of these tasks move too. The old copy is kept.',
+    'The other volumes of these tasks move too, and those of their stack that can. The old copy is kept.',
     'Exits with 0 once the tasks run there. Ctrl-C does not cancel the move.',
     'With NODE:/PATH VOLUME, it copies a bound directory into a new volume of that node in the same way.',
     'All services that bind it, or a path in it, switch together. The directory stays untouched, and Ctrl-C cancels.',

@@ -325,7 +325,7 @@ describe('a project on several nodes', () => {
 
     it('advises to move the volume of such a task', async () => {
       const file = { proxy: { mounts: [socket, volumeMount('certificates')] }, web: { ...routed, mounts: uploads } }
-      await projects.deploy(file, asSwarm)
+      await projects.deploy({ ...file, web: { ...file.web, labels: { 'skep.failover': 'off' } } }, asSwarm)
       await projects.deploy(withImage(file, 'app:2'))
       await followAdvice(terminal(), projects.faults[0]?.remedy ?? '', 'group-faults.ts: volume move', {
         add: ['--detach'],

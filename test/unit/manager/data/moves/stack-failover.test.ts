@@ -72,16 +72,33 @@ describe('x-failover', () => {
   const copied = (): string[] => standby.records.map(({ volumes }) => volumes.join()).sort()
   const moved = (): string[] => swarm.moves.map(({ cause, volumes }) => `${cause} ${volumes.join()}`)
 
-  it('keeps the volumes of a stack without the defaults on one node, also in a drain', async () => {
-    for (const name of ['db', 'web'])
-      await swarm.control.createService(specOf(name, inShop('manual', { volumes: [name] })))
+  async function createWithoutDefaults(mode: string | undefined, images: Record<string, string>): Promise<void> {
+    for (const [name, image] of Object.entries(images))
+      await swarm.control.createService(specOf(name, inShop(mode, { volumes: [name], image })))
     await standby.pass(5_000)
-    const [first = ''] = swarm.nodesOf('db')
-    assert.deepEqual(swarm.nodesOf('web'), [first])
-    await swarm.setAvailability(first, 'drain')
+  }
+
+  for (const mode of ['manual', undefined])
+    it(`keeps the volumes of a stack without the defaults on one node, also in a drain: ${mode ?? 'no key'}`, async () => {
+      await createWithoutDefaults(mode, { db: 'db:1', web: mode ? 'db:1' : 'web:1' })
+      const [first = ''] = swarm.nodesOf('db')
+      assert.deepEqual(swarm.nodesOf('web'), [first])
+      await swarm.setAvailability(first, 'drain')
+      await standby.pass(20_000)
+      assert.notDeepEqual(swarm.nodesOf('db'), [first])
+      assert.deepEqual(swarm.nodesOf('web'), swarm.nodesOf('db'))
+    })
+
+  it('spreads services that look like the members of a cluster, without the key', async () => {
+    await createWithoutDefaults(undefined, { etcd1: 'etcd:3', etcd2: 'etcd:3', etcd3: 'etcd:3' })
+    assert.equal(new Set(['etcd1', 'etcd2', 'etcd3'].flatMap((name) => swarm.nodesOf(name))).size, 3)
+  })
+
+  it("moves the stack's other volumes with the one that a user names", async () => {
+    await deploy(undefined)
+    await swarm.control.moveVolume({ volume: 'data', target: 'n3' })
     await standby.pass(20_000)
-    assert.notDeepEqual(swarm.nodesOf('db'), [first])
-    assert.deepEqual(swarm.nodesOf('web'), swarm.nodesOf('db'))
+    assert.deepEqual([moved(), placed().map(({ nodeId }) => nodeId)], [['user data,files'], ['n3', 'n3']])
   })
 
   it('copies the volumes of a node as of one moment, and promotes them together, twice', async () => {
@@ -454,8 +471,8 @@ describe('x-failover', () => {
     assert.deepEqual(moved(), ['auto-promote data,files'])
   })
 
-  it('keeps both copies when one volume moves, and sets none aside', async () => {
-    await deploy('auto')
+  it('keeps both copies when one volume moves to a node that the other may not have, and sets none aside', async () => {
+    await deploy('auto', { web: { ...withLabels({}, ['files'], 'web:1'), constraints: ['node.id!=n3'] } })
     await swarm.control.moveVolume({ volume: 'data', target: 'n3' })
     await standby.pass(90_000)
     const states = standby.records.map(({ volumes, primaryId, last, notice }) => [
