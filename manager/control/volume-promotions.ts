@@ -1,11 +1,12 @@
 import { must } from '#base/assert.js'
 import { conflict, notFound } from '#base/errors.js'
-import { commandToRestoreElsewhere } from '#model/data/volume-copy.js'
 import type { PlannedPromotion, PromotionRequest, VolumeMove } from '#model/data/volume-move.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { hasFailedDisk } from '#model/node.js'
 import type { ControlDeps } from './deps.js'
+import { findVolumeHomes } from './restored-volumes.js'
 import { confirmStandbyPromotion, isPrimaryLost, switchToStandby } from '../data/moves/promotions.js'
+import { suggestOtherCopy } from '../data/rules/promotion-hint.js'
 import { hasVanished } from '../data/rules/vanished-volumes.js'
 import { membersOf } from '../stacks/rules/members.js'
 import { resolve } from '../store/resolve.js'
@@ -72,7 +73,6 @@ function findStandbyId(tx: ReadTx, { volume, source }: PromotionRequest): string
     throw notFound(
       `stack ${volume} has no standby copy${source ? ` of a volume of ${source}` : ''}. "skep restore ${volume}" lists its backups`,
     )
-  throw notFound(
-    `volume ${volume} has no standby copy, which "--copies 2" asks for: check the name, or use a backup with ${commandToRestoreElsewhere(volume)}`,
-  )
+  const otherwise = suggestOtherCopy(tx, findVolumeHomes(tx, volume)[0] ?? '', volume)
+  throw notFound(`volume ${volume} has no standby copy, which "--copies 2" asks for. Check the name. ${otherwise}`)
 }

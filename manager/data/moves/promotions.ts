@@ -4,7 +4,6 @@ import { conflict, kindOf, messageOf, notFound, unavailable } from '#base/errors
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import type { PlannedPromotion, VolumeMove } from '#model/data/volume-move.js'
 import { generalStopCommand } from '#model/data/volume-backup.js'
-import { commandToRestoreElsewhere } from '#model/data/volume-copy.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
 import { Availability, isDownOrRemoved, hasFailedDisk, NodeState, nodeName } from '#model/node.js'
@@ -24,6 +23,7 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import { findCopyObstacle } from '../rules/failover-policy.js'
 import { tasksUsingVolumes } from '../rules/moving-tasks.js'
 import { checkOrderlyStop, hasLastCopy } from '../rules/orderly-stops.js'
+import { suggestOtherCopy } from '../rules/promotion-hint.js'
 import { findStopCommand } from '../rules/stop-command.js'
 import { hasVanished } from '../rules/vanished-volumes.js'
 import { describeMountRemoval } from '../rules/mount-removal.js'
@@ -65,19 +65,20 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
     throw refuse(`its node ${sourceName} is ready. "skep volume move ${first} NODE" moves it without a loss`)
   if (!isReady && !isPrimaryLost(tx, standby))
     throw refuse(`its node ${sourceName} may be about to connect. Wait until "skep node ls" shows it as ready or down`)
-  const otherwise = isReady
-    ? `See "skep volume copies ${first}"`
-    : `Bring ${sourceName} back, or use a backup with ${commandToRestoreElsewhere(first)}`
+  const otherwise = (): string =>
+    isReady
+      ? `See "skep volume copies ${first}"`
+      : `Bring ${sourceName} back. ${suggestOtherCopy(tx, standby.primaryId, first)}`
   const copy = goodCopyOf(standby)
   if (!copy)
-    throw refuse(`no standby copy was complete before ${sourceName} ${isReady ? 'lost it' : 'went down'}. ${otherwise}`)
+    throw refuse(`no standby copy was complete before ${sourceName} ${isReady ? 'lost it' : 'went down'}. ${otherwise()}`)
   const target = tx.get('node', copy.nodeId)
-  if (!target) throw refuse(`its standby copy is on ${copy.nodeName}, which was removed from the swarm. ${otherwise}`)
+  if (!target) throw refuse(`its standby copy is on ${copy.nodeName}, which was removed from the swarm. ${otherwise()}`)
   const targetName = nodeName(target)
   if (target.status.state !== NodeState.ready)
     throw refuse(`its standby copy is on ${targetName}, which is away too. Bring one of the two nodes back`)
   if (target.description?.diskProblem !== undefined)
-    throw refuse(`its standby copy is on ${targetName}, whose disk has failed. ${otherwise}`)
+    throw refuse(`its standby copy is on ${targetName}, whose disk has failed. ${otherwise()}`)
   if (target.spec.availability !== Availability.active)
     throw refuse(
       `its standby copy is on ${targetName}, which takes no tasks. Run "skep node update --availability active ${nodeReference(tx, target.id, targetName)}"`,
@@ -132,7 +133,7 @@ export async function confirmStandbyPromotion(
   standbyId: string,
   signal?: AbortSignal,
 ): Promise<PlannedPromotion> {
-  const { targetId, targetName, volumes } = planPromotion(store.view(), standbyId, clock.nowMs())
+  const { sourceId, targetId, targetName, volumes } = planPromotion(store.view(), standbyId, clock.nowMs())
   const refuse = (problem: string): string => `cannot promote ${volumes.join(', ')}: ${targetName} ${problem}`
   using limit = new TimeLimit(clock, describeTimeoutMs, () => unavailable('it does not answer'), signal)
   const question: StandbyStep = { step: 'describe', standbyId }
@@ -149,7 +150,7 @@ export async function confirmStandbyPromotion(
   if (!copy || !volumes.every((name) => copy.volumes.includes(name)))
     throw conflict(
       refuse(
-        `no longer has the standby copy. Bring the first node back, or use a backup with ${commandToRestoreElsewhere(volumes[0] ?? '')}`,
+        `no longer has the standby copy. Bring the first node back. ${suggestOtherCopy(store.view(), sourceId, volumes[0] ?? '')}`,
       ),
     )
   const nowMs = clock.nowMs()
@@ -171,7 +172,7 @@ export function checkAutomaticPromotion(tx: ReadTx, standbyId: string, nowMs: nu
     )
   if (obstacle === 'before-restore')
     throw conflict(
-      `the standby copy of ${volumes.join(', ')} has the data that a restore has replaced. Bring ${sourceName} back, or use a backup with ${commandToRestoreElsewhere(volumes[0] ?? '')}`,
+      `the standby copy of ${volumes.join(', ')} has the data that a restore has replaced. Bring ${sourceName} back. ${suggestOtherCopy(tx, standby.primaryId, volumes[0] ?? '')}`,
     )
 }
 

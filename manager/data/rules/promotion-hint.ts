@@ -1,11 +1,12 @@
 import { durationAtMost } from '#base/human-duration.js'
-import type { SavedGroup } from '#model/backups/stack-backup.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import { failoverOf } from '#model/data/failover.js'
-import { commandToRestoreElsewhere } from '#model/data/volume-copy.js'
+import { commandForBackup } from '#model/data/volume-copy.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
-import { Availability, hasFailedDisk, isDownOrRemoved, NodeState, nodeName } from '#model/node.js'
+import { Availability, hasFailedDisk, isDownOrRemoved, NodeState, nodeName, type Node } from '#model/node.js'
+import { clusterOf } from '#model/services/service-cluster.js'
+import type { Service } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { findLostBackups } from './lost-backups.js'
 import { explainWaitForHost, hasLastCopy } from './orderly-stops.js'
@@ -14,6 +15,7 @@ import { findBackupOfLost, findMomentOnNodes, type LostData } from '../../stack-
 import { hasMixedData } from '../../stack-copies/rules/restore-gates.js'
 import { stackOf } from '../../stacks/rules/members.js'
 import { isBeingRestored } from '../../stacks/rules/operations/activities.js'
+import { isProtected } from '../../stacks/rules/protection.js'
 import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -30,16 +32,30 @@ interface Suggestion {
   momentMs: number
 }
 
+/** A sentence without its full stop, for a volume whose standby copy is of no use. */
+export function suggestOtherCopy(tx: ReadTx, nodeId: string, volume: string): string {
+  return listCopyWays(tx, nodeId, volume, 'Or run', false)[0] ?? `See "skep volume copies ${volume}" for other copies`
+}
+
 /** The sentences of `suggestCopies`, without full stops. The newest copy comes first, and `lead` begins its sentence. */
-export function listCopyWays(tx: ReadTx, nodeId: string, volume: string, lead = 'Or run'): string[] {
-  const stack = findStackOf(tx, nodeId, volume)
+export function listCopyWays(
+  tx: ReadTx,
+  nodeId: string,
+  volume: string,
+  lead = 'Or run',
+  mayBeStandby = true,
+): string[] {
+  const users = listUsers(tx, nodeId, volume)
+  const stack = users.map(stackOf).find(Boolean)
   // All these commands are refused then, and the restore names its own way out.
   if (stack !== undefined && (isBeingRestored(tx, stack) || hasMixedData(tx, stack))) return []
-  const lost = stack !== undefined && isDownOrRemoved(tx.get('node', nodeId)) ? { stack, nodeId, volume } : undefined
-  const onNodes = lost && suggestMoment(tx, lost)
+  const lost = stack === undefined ? undefined : { stack, nodeId, volume }
+  const onNodes = lost && isDownOrRemoved(tx.get('node', nodeId)) ? suggestMoment(tx, lost, mayBeStandby) : undefined
+  // The other members of a cluster have newer data than any backup of their stack.
+  const isMember = users.some(({ spec }) => clusterOf(spec))
   const ways = [
-    onNodes?.isStandby ? undefined : suggestStandbyPromotion(tx, nodeId, volume),
-    suggestRestore(tx, nodeId, volume, lost),
+    onNodes?.isStandby || !mayBeStandby ? undefined : suggestStandbyPromotion(tx, nodeId, volume),
+    ...suggestBackups(tx, nodeId, volume, isMember ? undefined : lost),
     onNodes,
   ]
     .filter((suggestion) => suggestion !== undefined)
@@ -56,53 +72,74 @@ export function backupRecordsOf(tx: ReadTx, nodeId: string, volume: string): Bac
     .sort((a, b) => (b.last?.timeMs ?? 0) - (a.last?.timeMs ?? 0))
 }
 
-function findStackOf(tx: ReadTx, nodeId: string, volume: string): string | undefined {
+function listUsers(tx: ReadTx, nodeId: string, volume: string): Service[] {
   return tx
     .byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
-    .map((record) => (record.nodeId === nodeId ? stackOf(tx.byName('service', record.serviceName)) : undefined))
-    .find(Boolean)
+    .flatMap((record) => (record.nodeId === nodeId && tx.byName('service', record.serviceName)) || [])
 }
 
-/** A standby copy that somebody has asked for is promoted, as its deployment has said, and so is one that loses nothing. */
-function suggestMoment(tx: ReadTx, lost: LostData): (Suggestion & { isStandby: boolean }) | undefined {
+/** Empty, or the commands that let the nodes take tasks, with the words that lead to the next one. */
+function suggestActivation(tx: ReadTx, nodes: readonly Node[]): string {
+  return nodes
+    .filter(({ spec }) => spec.availability !== Availability.active)
+    .map((node) => `"skep node update --availability active ${nodeReference(tx, node.id, nodeName(node))}" and then `)
+    .join('')
+}
+
+/** Empty, or the command without which a restore of the stack is refused, with the words that lead to the next one. */
+const suggestUnprotect = (tx: ReadTx, stack: string): string =>
+  isProtected(tx, stack) ? `"skep stack unprotect ${stack}" and then ` : ''
+
+/**
+ * A standby copy that somebody has asked for is promoted, as its deployment has said. So is one that loses nothing, and that of a
+ * protected stack, which stays protected.
+ */
+function suggestMoment(
+  tx: ReadTx,
+  lost: LostData,
+  mayBeStandby: boolean,
+): (Suggestion & { isStandby: boolean }) | undefined {
   const standby = tx.standbysOfVolume(lost.volume).find(({ primaryId }) => primaryId === lost.nodeId)
-  const way = findMomentOnNodes(tx, lost, standby?.isDefault === true && !hasLastCopy(tx, standby))
+  const isPromoted = standby?.isDefault !== true || hasLastCopy(tx, standby) || isProtected(tx, lost.stack)
+  const way = findMomentOnNodes(tx, lost, mayBeStandby && !isPromoted)
   if (!way) return undefined
   const { kind, timeMs, data, command } = way
   const nodes = [...new Set(data.flatMap(({ nodeId }) => tx.get('node', nodeId) ?? []))]
   const [hosts, time] = [nodes.map(nodeName).join(', '), new Date(timeMs).toISOString()]
-  const first = nodes
-    .filter(({ spec }) => spec.availability !== Availability.active)
-    .map((node) => `"skep node update --availability active ${nodeReference(tx, node.id, nodeName(node))}" and then `)
   const use =
     kind === 'old-copy'
       ? `use the data that ${hosts} had before the failover to a copy of ${time}, which loses the later writes`
       : `return ${lost.stack} to its ${kind === 'standby' ? 'standby copy' : 'snapshot'} on ${hosts}, which loses the writes after ${time}`
-  return { text: `${first.join('')}${command} to ${use}`, momentMs: timeMs, isStandby: kind === 'standby' }
+  const text = `${suggestActivation(tx, nodes)}${suggestUnprotect(tx, lost.stack)}${command} to ${use}`
+  return { text, momentMs: timeMs, isStandby: kind === 'standby' }
 }
 
-function suggestRestore(tx: ReadTx, nodeId: string, volume: string, lost?: LostData): Suggestion | undefined {
+/**
+ * Only the restore of a stack reads incremental backups, and brings the code of their time. The restore of a volume leaves the other
+ * data and the protection alone, so it comes first if its backup is as new.
+ */
+function suggestBackups(tx: ReadTx, nodeId: string, volume: string, lost: LostData | undefined): Suggestion[] {
   const last = backupRecordsOf(tx, nodeId, volume)[0]?.last
-  if (!last || findLostBackups(tx)(last)) return undefined
+  if (!last || findLostBackups(tx)(last)) return []
   const node = tx.get('node', nodeId)
   const isUsable = node?.status.state === NodeState.ready && !hasFailedDisk(node)
-  const ofStack = lost && suggestStackRestore(tx, lost, last.timeMs)
-  if (ofStack) return ofStack
-  const command = isUsable ? `"skep volume restore ${volume}"` : commandToRestoreElsewhere(volume)
-  const text = `${command} to use the backup of ${new Date(last.timeMs).toISOString()}, which loses the later writes`
-  return { text, momentMs: last.timeMs }
-}
-
-/** A restored swarm may not know the newest backup. */
-function suggestStackRestore(tx: ReadTx, lost: LostData, sinceMs: number): Suggestion | undefined {
-  const { stack, volume } = lost
-  const hasVolume = (group: SavedGroup): boolean =>
-    group.timeMs >= sinceMs && group.sources.some(({ name }) => name === volume)
-  if (!tx.get('stackBackup', stack)?.last?.data.some(hasVolume) || holdsSchedules(tx)) return undefined
-  const way = findBackupOfLost(tx, lost)
-  if (!way) return undefined
-  const text = `${way.command} to return ${stack} to its backup of ${new Date(way.timeMs).toISOString()}, which loses the later writes`
-  return { text, momentMs: sinceMs }
+  // A restored swarm may not know the newest backup.
+  if (holdsSchedules(tx))
+    return [{ text: `"skep volume backups ${volume}", and choose the newest for ${commandForBackup(volume, 'ID', !isUsable)}`, momentMs: last.timeMs }]
+  const command = commandForBackup(volume, last.id.slice(0, 8), !isUsable)
+  const ofVolume = {
+    text: `${command} to use the backup of ${new Date(last.timeMs).toISOString()}, which loses the later writes`,
+    momentMs: last.timeMs,
+  }
+  const way = lost && findBackupOfLost(tx, lost)
+  if (!lost || !way || way.dataTimeMs < last.timeMs) return [ofVolume]
+  const [first, others] = [suggestUnprotect(tx, lost.stack), way.hasOtherData ? ', also to its other data' : '']
+  const ofStack = {
+    text: `${first}${way.command} to return ${lost.stack} to its backup of ${new Date(way.dataTimeMs).toISOString()}, which loses the later writes${others}`,
+    momentMs: way.dataTimeMs,
+  }
+  if (isDownOrRemoved(node) && first === '' && !way.hasOtherData) return [ofStack]
+  return way.dataTimeMs > last.timeMs ? [ofStack, ofVolume] : [ofVolume]
 }
 
 /** With `x-failover` or the default copy, one command promotes the whole stack. A volume with the stack's name would be meant instead. */
@@ -117,12 +154,13 @@ function nameForPromotion(tx: ReadTx, nodeId: string, volume: string, { isDefaul
 function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): Suggestion | undefined {
   const standby = tx.standbysOfVolume(volume).find(({ primaryId }) => primaryId === nodeId)
   const copy = standby && goodCopyOf(standby)
-  if (!copy || isDownOrRemoved(tx.get('node', copy.nodeId))) return undefined
+  const target = copy && tx.get('node', copy.nodeId)
+  if (!copy || !target || target.status.state === NodeState.down || hasFailedDisk(target)) return undefined
   const node = tx.get('node', nodeId)
   // A node's record changes when it is found down, and perhaps later.
   const seconds = node?.status.state === NodeState.down ? Math.ceil((node.meta.updatedAtMs - copy.momentMs) / 1000) : 0
   const loss = node && seconds > 0 ? ` (${durationAtMost(seconds)}, or more if ${nodeName(node)} is only cut off)` : ''
-  const way = `"skep volume promote ${nameForPromotion(tx, nodeId, volume, standby)}" to fail over to the standby copy on ${copy.nodeName}`
+  const way = `${suggestActivation(tx, [target])}"skep volume promote ${nameForPromotion(tx, nodeId, volume, standby)}" to fail over to the standby copy on ${copy.nodeName}`
   if (hasLastCopy(tx, standby)) return { text: `${way}, which loses no writes`, momentMs: Infinity }
   const wait = node?.status.state === NodeState.down ? explainWaitForHost(tx, standby) : undefined
   const unasked = wait === undefined ? '' : `. skep does not do that by itself, because ${wait}`

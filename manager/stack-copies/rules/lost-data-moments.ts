@@ -1,11 +1,10 @@
 /* Finds the moments that can take the place of what a stack has on a lost node. */
-import { hasFailedDisk, NodeState } from '#model/node.js'
+import { hasFailedDisk, isDownOrRemoved, NodeState } from '#model/node.js'
 import { listStackVolumes } from '../../data/rules/stack-volumes.js'
-import { isProtected } from '../../stacks/rules/protection.js'
 import type { ReadTx } from '../../store/store.js'
 import { findWayBack, isBackup, type KnownMoment } from './way-back-advice.js'
 
-/** A volume of a stack whose node is down or removed. */
+/** A volume of a stack that its node has lost, or that is lost with its node. */
 export interface LostData {
   stack: string
   nodeId: string
@@ -20,28 +19,40 @@ export function findMomentOnNodes(tx: ReadTx, lost: LostData, mayBeStandby: bool
     const node = tx.get('node', nodeId)
     return node?.status.state === NodeState.ready && !hasFailedDisk(node)
   }
-  return findOfLost(tx, lost, ({ kind, data }, names) => {
+  const { names, isOnlyLost } = describeLoss(tx, lost)
+  return findWayBack(tx, lost.stack, (moment) => {
+    const { kind, data } = moment
     const isOfKind = kind === 'snapshot' || kind === 'old-copy' || (kind === 'standby' && mayBeStandby)
-    const has = (name: string): boolean => data.some(({ sources }) => sources.some((one) => one.name === name))
-    return isOfKind && data.every(works) && [lost.volume, ...names].every(has)
+    const hasAll = [lost.volume, ...names].every((name) => findGroup(moment, name))
+    return isOfKind && hasAll && data.every(works) && isOnlyLost(moment)
   })
 }
 
-/** A backup lacks only what its stack has opted out of, or what it names as a gap. */
-export const findBackupOfLost = (tx: ReadTx, lost: LostData): Way => findOfLost(tx, lost, isBackup)
-
-/** A moment with other data would drop the later writes to healthy volumes too. It may be from before the volumes came to the node. */
-function findOfLost(
+/** The newest backup of the stack that has the volume. A partial one may have it from an earlier time, which is `dataTimeMs`. */
+export function findBackupOfLost(
   tx: ReadTx,
-  { stack, nodeId }: LostData,
-  fits: (moment: KnownMoment, names: string[]) => boolean,
-): Way {
-  if (isProtected(tx, stack)) return undefined
+  lost: LostData,
+): (NonNullable<Way> & { dataTimeMs: number; hasOtherData: boolean }) | undefined {
+  const way = findWayBack(tx, lost.stack, (moment) => isBackup(moment) && findGroup(moment, lost.volume) !== undefined)
+  if (!way) return undefined
+  const dataTimeMs = findGroup(way, lost.volume)?.timeMs ?? way.timeMs
+  return { ...way, dataTimeMs, hasOtherData: !describeLoss(tx, lost).isOnlyLost(way) }
+}
+
+const findGroup = ({ data }: KnownMoment, volume: string): KnownMoment['data'][number] | undefined =>
+  data.find(({ sources }) => sources.some(({ name }) => name === volume))
+
+/** A moment with other data drops the later writes to healthy volumes too. It may be from before the volumes came to the node. */
+function describeLoss(
+  tx: ReadTx,
+  { stack, nodeId, volume }: LostData,
+): { names: string[]; isOnlyLost: (moment: KnownMoment) => boolean } {
   const volumes = listStackVolumes(tx, stack)
-  const names = volumes.flatMap((one) => (one.nodeId === nodeId ? one.volume : []))
-  const isOnlyLost = (name: string): boolean =>
+  const isNodeLost = isDownOrRemoved(tx.get('node', nodeId))
+  const names = isNodeLost ? volumes.flatMap((one) => (one.nodeId === nodeId ? one.volume : [])) : [volume]
+  const isOnlyThere = (name: string): boolean =>
     names.includes(name) && volumes.every((one) => one.volume !== name || one.nodeId === nodeId)
   const isLost = (group: KnownMoment['data'][number]): boolean =>
-    group.nodeId === nodeId || group.sources.every(({ name }) => isOnlyLost(name))
-  return findWayBack(tx, stack, (moment) => moment.data.every(isLost) && fits(moment, names))
+    (isNodeLost && group.nodeId === nodeId) || group.sources.every(({ name }) => isOnlyThere(name))
+  return { names, isOnlyLost: ({ data }) => data.every(isLost) }
 }

@@ -2,7 +2,6 @@
 import { shortId } from '#base/short-id.js'
 import { policyOf } from '#model/backups/restore-kind.js'
 import type { DataSource, SavedGroup } from '#model/backups/stack-backup.js'
-import { newestBackupOf } from '#model/backups/stack-backup-record.js'
 import {
   adviseChoice,
   momentIdBefore,
@@ -18,7 +17,7 @@ import { kindOfSnapshot, listMomentRows, momentIdOf } from './snapshots.js'
 import { findStandbyForSwap, listStandbyMoments } from './standby-moments.js'
 
 export interface KnownMoment extends Pick<StackMoment, 'id' | 'kind' | 'timeMs'> {
-  data: readonly (Pick<SavedGroup, 'nodeId' | 'nodeName'> & { sources: readonly DataSource[] })[]
+  data: readonly (Pick<SavedGroup, 'nodeId' | 'nodeName'> & { sources: readonly DataSource[]; timeMs?: number })[]
 }
 
 type Wish = (moment: KnownMoment) => boolean
@@ -26,17 +25,18 @@ type Wish = (moment: KnownMoment) => boolean
 export const isBackup: Wish = ({ kind }) => kind === 'backup'
 export const isRemoval: Wish = ({ kind }) => kind === 'removal'
 
-/** The part of the list of moments that needs no question to a node or the repository. Of the backups, that is the last one. */
+/** The moments that need no question to a node or the repository. Of the backups, those are the last full and incremental ones. */
 function listKnownMoments(tx: ReadTx, stack: string): KnownMoment[] {
   const snapshots = listMomentRows(tx, stack).filter(({ state }) => state === 'kept')
-  const [removal, backup] = [tx.get('stackSnapshot', removalIdOf(stack)), newestBackupOf(tx.get('stackBackup', stack))]
+  const removal = tx.get('stackSnapshot', removalIdOf(stack))
+  const { incremental, last } = tx.get('stackBackup', stack) ?? {}
   const moments: KnownMoment[] = snapshots.map((one) => ({
     ...one.description,
     id: momentIdOf(one),
     kind: kindOfSnapshot(one),
   }))
   if (removal?.state === 'kept') moments.push({ ...removal.description, id: removalMomentId, kind: 'removal' })
-  if (backup) moments.push({ ...backup, id: shortId(backup.id), kind: 'backup' })
+  for (const backup of [incremental, last]) if (backup) moments.push({ ...backup, id: shortId(backup.id), kind: 'backup' })
   return [...moments, ...listCopies(tx, stack)].sort((a, b) => b.timeMs - a.timeMs)
 }
 

@@ -194,13 +194,14 @@ export function describeCopy(copy: VolumeCopy): string {
 export function commandForCopy(copy: VolumeCopy): string {
   if (copy.Kind === 'standby') return `"skep volume promote ${copy.Volume}"`
   const [volume, id] = [copy.Volume, shortCopyId(copy)]
-  if (copy.NodeID === '') return `"skep volume restore ${volume} --id ${id}"`
-  return `"skep volume restore ${volume} --id ${id} --node ${copy.Kind === 'backup' ? 'NODE' : copy.NodeName}"`
+  if (copy.NodeID === '' || copy.Kind === 'backup') return commandForBackup(volume, id, copy.NodeID !== '')
+  return `"skep volume restore ${volume} --id ${id} --node ${copy.NodeName}"`
 }
 
-/** The command that restores the last backup of a volume whose node is lost, in quotes. */
-export function commandToRestoreElsewhere(volume: string): string {
-  return `"skep volume restore ${volume} --node NODE"`
+/** The command that restores one backup of a volume, in quotes. With its id, no other copy or series gets it refused. */
+export function commandForBackup(volume: string, id: string, isElsewhere: boolean): string {
+  if (isElsewhere) return `"skep volume restore ${volume} --id ${id} --node NODE"`
+  return `"skep volume restore ${volume} --id ${id}"`
 }
 
 export function describeUnasked({ Place, Reason }: UnaskedPlace): string {

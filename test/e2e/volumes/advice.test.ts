@@ -101,13 +101,6 @@ describe('the commands that problems and refusals about data print', function ()
     await waitUntilDown(host)
   }
 
-  /** A terminal would ask before a restore passes over a newer copy. A script names the backup, as the refusal says. */
-  async function overNewerCopies(words: string[]): ReturnType<LabHost['trySkep']> {
-    const first = await manager.trySkep(...words)
-    const [, id] = /there is newer data\. .* use --id (\w+)/.exec(first.stderr) ?? []
-    return id === undefined ? first : manager.trySkep(...words, '--id', id)
-  }
-
   before(async () => {
     lab = await startSwarm({ hosts: 3, managers: 1, heartbeat: '1s' })
     manager = lab.host(1)
@@ -229,7 +222,7 @@ describe('the commands that problems and refusals about data print', function ()
     await followAdvice(manager, refusal ?? '', 'stop-command.ts: service scale')
     await eventually('the promotion is allowed', () => manager.skep(...plan), patiently)
     await manager.skep('service', 'scale', '-d', 'shop_db=1')
-    await followAdvice(overNewerCopies, await waitForVanished(), 'promotion-hint.ts: volume restore')
+    await followAdvice(manager, await waitForVanished(), 'volume-copy.ts: volume restore --id')
     assert.equal(await readRow(), 'last')
     await waitUntilResolved(manager, volume, 'volume-vanished')
   })
@@ -239,7 +232,7 @@ describe('the commands that problems and refusals about data print', function ()
     await leave(host)
     const { stderr } = await manager.trySkep('node', 'rm', '--force', host.name)
     assert.match(stderr, /removed from the swarm\)\. If h\d still has the data, let it join the swarm again\. Or run/)
-    await followAdvice(overNewerCopies, stderr, 'volume-copy.ts: volume restore --node', {
+    await followAdvice(manager, stderr, 'volume-copy.ts: volume restore --id --node', {
       fill: { NODE: otherWorker(host).name },
     })
     assert.equal(await readRow(), 'last')

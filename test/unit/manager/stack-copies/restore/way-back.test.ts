@@ -10,7 +10,7 @@ import { followAdvice } from '#test/support/advice.js'
 import { inJson } from '../../../../support/cluster/asked-nodes.js'
 import { deployTwice, planRollback, rollBackUpTo } from './rollback-steps.js'
 import { runCommand } from './run-command.js'
-import { admin, specOf, World } from './world.js'
+import { admin, specOf, withTask, World } from './world.js'
 
 const schedule = {
   settings: { schedule: '@daily', repository: '/r' },
@@ -23,10 +23,11 @@ const schedule = {
 const yes = { add: ['--yes'] }
 const terminalOf = (world: World) => (words: string[]) => runCommand(world, words.join(' '))
 const refusalOf = (work: Promise<unknown>): Promise<string> => work.then(() => assert.fail('it went on'), messageOf)
+const ofVolume = /^\. Or run "skep volume restore shop_data --id [0-9a-f]{8} --node NODE"/
 const readDatabase = (world: World) => world.disks.get(`${world.nodeOf('shop_db')} shop_data`)
 
 /** Makes a backup, and records it as the leader's schedule does. Returns its short id. */
-async function backUp(world: World): Promise<string> {
+async function backUp(world: World, kind: 'last' | 'incremental' = 'last'): Promise<string> {
   await world.backUp()
   const { backupId: id, timeMs, parts } = await world.plan()
   const data = parts.map(({ snapshotId, nodeId, nodeName, names, users }) => {
@@ -34,10 +35,11 @@ async function backUp(world: World): Promise<string> {
     return { snapshotId, timeMs, nodeId, nodeName, sources, users }
   })
   await world.manager.store.update((tx) => {
-    if (tx.get('stackBackup', 'shop')) tx.remove('stackBackup', 'shop')
+    const old = tx.get('stackBackup', 'shop')
+    if (old) tx.remove('stackBackup', 'shop')
     const lists = { readOnlyData: [], images: [], skipped: [], leftOut: [], heldIds: [] }
     const last = { id, timeMs, revision: 1, bytes: 1, pauseMs: 0, fingerprint: '', data, ...lists }
-    tx.create('stackBackup', { id: 'shop', schedule, last, requested: 0, served: 0 })
+    tx.create('stackBackup', { id: 'shop', schedule, last: old?.last ?? last, [kind]: last, requested: 0, served: 0 })
     for (const { id: location, volume, nodeId, nodeName } of tx.list('volumeLocation'))
       if (!tx.get('volumeBackup', location))
         tx.create('volumeBackup', {
@@ -53,11 +55,9 @@ async function backUp(world: World): Promise<string> {
 }
 
 /** A database that may run on either node. It wrote `monday` before its backup, and `tuesday` after it. */
-async function deployBackedUp(...others: string[]): Promise<[World, string]> {
+async function deployBackedUp(): Promise<[World, string]> {
   const world = await World.create(2)
-  await world.deploy(
-    ['db', ...others].map((name) => specOf(`shop_${name}`, name, [`shop_${name === 'db' ? 'data' : name}`])),
-  )
+  await world.deploy([specOf('shop_db', 'db', ['shop_data'])])
   world.write('monday')
   const id = await backUp(world)
   world.write('tuesday')
@@ -223,7 +223,7 @@ describe('the advice of a way back', () => {
     await world.setDown(home)
     const advice = suggestCopies(world.view, home, 'shop_data')
     await world.manager.store.update((tx) => updateStackRow(tx, 'shop', { isProtected: true }))
-    assert.doesNotMatch(suggestCopies(world.view, home, 'shop_data'), /skep restore/)
+    assert.match(suggestCopies(world.view, home, 'shop_data'), ofVolume)
     await world.manager.store.update((tx) => updateStackRow(tx, 'shop', { isProtected: undefined }))
     await followAdvice(terminalOf(world), advice, 'stack-moment.ts: restore --at', yes)
     assert.equal(readDatabase(world), 'monday')
@@ -241,11 +241,35 @@ describe('the advice of a way back', () => {
     assert.match(suggestCopies(world.view, second, 'shop_data'), new RegExp(`^. Or run "skep restore shop --at ${id}"`))
   })
 
-  it('names only the lost volume if the stack has healthy data elsewhere', async () => {
-    await using world = (await deployBackedUp('files'))[0]
-    const home = world.nodeOf('shop_db')
-    assert.notEqual(home, world.nodeOf('shop_files'))
-    await world.setDown(home)
-    assert.match(suggestCopies(world.view, home, 'shop_data'), /^\. Or run "skep volume restore shop_data --node NODE"/)
+  /** The database is on n1, which is lost, and the files are on n2. */
+  async function loseOneOfTwoHosts(addBackup: (world: World) => Promise<void>): Promise<World> {
+    const world = await World.create(2)
+    const files = specOf('shop_files', 'files', ['shop_files'], withTask({ Placement: { Constraints: ['node.id==n2'] } }))
+    await world.setDown('n2')
+    await world.deploy([specOf('shop_db', 'db', ['shop_data'])])
+    await world.setDown('n2', false)
+    await world.deploy([specOf('shop_db', 'db', ['shop_data']), files])
+    world.write('monday')
+    await backUp(world)
+    await world.manager.pass(5_000, 5_000)
+    world.write('tuesday')
+    await addBackup(world)
+    await world.setDown('n1')
+    return world
+  }
+
+  it('names only the lost volume if the stack has healthy data elsewhere, and no newer backup', async () => {
+    await using world = await loseOneOfTwoHosts(() => Promise.resolve())
+    assert.match(suggestCopies(world.view, 'n1', 'shop_data'), ofVolume)
+  })
+
+  it('names a newer incremental backup first, also for a protected stack with data elsewhere', async () => {
+    await using world = await loseOneOfTwoHosts(async (one) => void (await backUp(one, 'incremental')))
+    await world.manager.store.update((tx) => updateStackRow(tx, 'shop', { isProtected: true }))
+    const advice = suggestCopies(world.view, 'n1', 'shop_data')
+    assert.match(advice, /^\. Or run "skep stack unprotect shop" and then .*other data\. Or run "skep volume restore/)
+    await followAdvice(terminalOf(world), advice, 'promotion-hint.ts: stack unprotect')
+    await followAdvice(terminalOf(world), advice, 'stack-moment.ts: restore --at', yes)
+    assert.equal(readDatabase(world), 'tuesday')
   })
 })
