@@ -210,7 +210,11 @@ export class LocalAgent implements AgentSide, Disposable {
       tables: deps.parts.networkTables,
       isCutOff: () => this.contact.isCutOffFor(0),
       hasEnded: ({ nodeId, taskId }) => (nodeId === this.nodeId ? this.hasEnded(taskId) : this.borrowed.isGone(taskId)),
-      probeHost: (ports) => answerProbeHost(ports, probeHost, deps.clock),
+      async probeHost(ports) {
+        const answers = await answerProbeHost(ports, probeHost, deps.clock)
+        deps.log.debug('probed the host of a node that does not answer', { host: ports[0]?.host, answers })
+        return answers
+      },
       apply: (taskIds) => this.refuseVisitors(taskIds),
       clock: deps.clock,
     })

@@ -1,7 +1,6 @@
 import { strict as assert } from 'node:assert'
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { powerCut } from '../../lab/faults.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
@@ -34,6 +33,7 @@ describe('the visitors of a host without a manager', function () {
   }
   const waitFor = (expected: string): Promise<unknown> =>
     eventually(expected, () => visit().then((seen) => assert.equal(seen, expected) ?? true), { timeoutMs: 40_000 })
+  const readLog = (): string[] => readFileSync(host.logPath, 'utf8').split('\n')
   const allWell = 'near 200 page, far 200 page'
 
   before(async () => {
@@ -53,12 +53,25 @@ describe('the visitors of a host without a manager', function () {
   after(() => lab?.close())
 
   it('get all sites, also from a host whose daemon is frozen', async () => {
-    await sleep(5_000)
+    const farId = (await lab.host(3).skep('info', '--format', '{{.Swarm.NodeID}}')).trim()
+    // A node that has never answered does not count as lost.
+    const isFarNode = (line: string): boolean =>
+      line.includes(farId) && line.includes('a node answers on the data path')
+    await eventually('it has heard from the far node', () => readLog().some(isFarNode))
     await powerCut(lab, lab.host(1))
     lab.host(3).freeze()
     try {
-      for (const untilMs = Date.now() + 20_000; Date.now() < untilMs; await sleep(500))
-        assert.equal(await visit(), allWell)
+      const isProbe = (line: string): boolean =>
+        line.includes(`"${lab.host(3).ipv4}"`) && line.includes('probed the host')
+      const seen = new Set<string>()
+      // By the second probe, the result of the first is in force.
+      const hasJudged = async (): Promise<boolean> => {
+        const isLast = readLog().filter(isProbe).length >= 2
+        seen.add(await visit())
+        return isLast
+      }
+      await eventually('it has judged the frozen host', hasJudged, { timeoutMs: 90_000, everyMs: 500 })
+      assert.deepEqual([...seen], [allWell])
     } finally {
       lab.host(3).thaw()
     }
