@@ -15,6 +15,7 @@ import { changeoverLoop } from './allocator/changeover-loop.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
 import type { ReleasedAddresses } from './allocator/released-addresses.js'
 import { recoveryLoop } from './stack-copies/recovery/recovery-loop.js'
+import { restoreFallbackLoop } from './stack-copies/moments/fallback-loop.js'
 import { stackRestoreLoop } from './stack-copies/restore/loop.js'
 import { expiryLoop } from './changes/expiry-loop.js'
 import { imageFollowLoop } from './changes/images/follow-loop.js'
@@ -208,6 +209,7 @@ export function leaderLoops({
     hourlySnapshotLoop(asking),
     undoLoop({ ...asking, images: dispatcher.images }),
     stackRestoreLoop({ ...asking, images: dispatcher.images, openCatalog: deps.openCatalog }),
+    restoreFallbackLoop({ ...asking, images: dispatcher.images, silentForMs }),
     expiryLoop({ ...asking, images: dispatcher.images }),
     ...(deps.openCatalog ? [drillLoop({ ...asking, openCatalog: deps.openCatalog })] : []),
     problems,

@@ -52,8 +52,7 @@ export class ProjectPlacer {
     const service = groups.serviceOf(task)
     if (!service) return undefined
     const group = groups.of(task)
-    if (!service.spec.defaults && !groups.isKeptTogether(service))
-      return this.returnToFiles(task, service)
+    if (!service.spec.defaults && !groups.isKeptTogether(service)) return this.returnToFiles(task, service)
     const last = this.places.ofSlot(service, task.slot)
     const decision =
       (group && this.joinGroup(task, service, group, last)) ??

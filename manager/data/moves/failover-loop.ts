@@ -9,14 +9,14 @@ import { isRebooting, rebootGraceMs } from '#model/hosts/reboot.js'
 import { isFenced } from '#model/services/stop-on-disconnect.js'
 import { isPlaced } from '#model/task.js'
 import { findTrouble, nextEvacuationStep, startEvacuation } from './evacuations.js'
-import { slotHasTask, groupsOn, groupWith } from './groups.js'
+import { slotHasTask, groupsOn, groupWith, type BoundSlot } from './groups.js'
 import { hasGivenUpLastPass } from './interrupted-failovers.js'
 import { checkAutomaticPromotion, confirmStandbyPromotion, isPrimaryLost, switchToStandby } from './promotions.js'
 import type { StepDeps } from './steps.js'
 import { findFailoverObstacle, findManualCause, listWriters } from '../rules/failover-policy.js'
 import { explainWaitForHost, hasLastCopy } from '../rules/orderly-stops.js'
 import { stoppedAfterMs, stopsInMs, type Absence, type LeaseDeps } from '../../orchestrator/cut-off-tasks.js'
-import { listStandbyReaders } from '../../stack-copies/rules/standby-moments.js'
+import { findRestoreOf, isHeldByRestore } from '../../stack-copies/rules/standby-moments.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
@@ -121,10 +121,10 @@ class FailoverLoop implements LoopHandler {
       } else if (this.isOver(view, standby.id, known))
         this.promotions.start(standby.id, { standbyId: standby.id, outage: known })
     }
-    // A restore needs the copy that it reads until it has ended.
-    this.lastCopies.cancelWhere(
-      ({ outage }, id) => this.outages.get(id) !== outage || listStandbyReaders(view, id).length > 0,
-    )
+    // A restore that has stopped the stack may be about to fall back on the present copy.
+    const isHeld = (standby: VolumeStandby): boolean =>
+      findRestoreOf(view, standby)?.isMixed === true || isHeldByRestore(view, standby)
+    this.lastCopies.cancelWhere(({ standby, outage }, id) => this.outages.get(id) !== outage || isHeld(standby))
     if (standbys.length > 0) this.loop.wakeWithin('check', checkPeriodMs, () => (this.isDue = true))
   }
 
@@ -146,7 +146,8 @@ class FailoverLoop implements LoopHandler {
     if (!standby || this.outages.get(standbyId) !== outage) return false
     const { clock, silentForMs } = this.deps
     const past = { downForMs: clock.monotonicMs() - outage.sinceMs, silentForMs: silentForMs(standby.primaryId) }
-    return past.downForMs >= failoverAfterMs(tx, standby, clock.nowMs(), past)
+    const { slots } = groupWith(groupsOn(tx, standby.primaryId), standby.volumes)
+    return past.downForMs >= failoverAfterMs(tx, standby, slots, clock.nowMs(), past)
   }
 }
 
@@ -187,9 +188,14 @@ function mayGiveLastCopy(tx: ReadTx, standby: VolumeStandby, nowMs: number): boo
 }
 
 /** How long an outage has to last. Infinite if nobody asks for the promotion, or a task may still be writing. */
-function failoverAfterMs(tx: ReadTx, standby: VolumeStandby, nowMs: number, past: Absence): number {
-  const { primaryId, volumes } = standby
-  const { slots } = groupWith(groupsOn(tx, primaryId), volumes)
+export function failoverAfterMs(
+  tx: ReadTx,
+  standby: VolumeStandby,
+  slots: readonly BoundSlot[],
+  nowMs: number,
+  past: Absence,
+): number {
+  const { primaryId } = standby
   // Without a task that waits, the promotion would lose data for nothing.
   const isAwaited = slots.some(
     ({ service, slot }) => asksForFailover(service.spec) && slotHasTask(tx, service.id, slot),

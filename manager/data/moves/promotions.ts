@@ -71,7 +71,9 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
       : `Bring ${sourceName} back. ${suggestOtherCopy(tx, standby.primaryId, first)}`
   const copy = goodCopyOf(standby)
   if (!copy)
-    throw refuse(`no standby copy was complete before ${sourceName} ${isReady ? 'lost it' : 'went down'}. ${otherwise()}`)
+    throw refuse(
+      `no standby copy was complete before ${sourceName} ${isReady ? 'lost it' : 'went down'}. ${otherwise()}`,
+    )
   const target = tx.get('node', copy.nodeId)
   if (!target) throw refuse(`its standby copy is on ${copy.nodeName}, which was removed from the swarm. ${otherwise()}`)
   const targetName = nodeName(target)

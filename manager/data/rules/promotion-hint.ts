@@ -92,7 +92,7 @@ const suggestUnprotect = (tx: ReadTx, stack: string): string =>
 
 /**
  * A standby copy that somebody has asked for is promoted, as its deployment has said. So is one that loses nothing, and that of a
- * protected stack, which stays protected.
+ * protected stack, which stays protected. But a promotion keeps the code, which may not fit data that a restore has replaced.
  */
 function suggestMoment(
   tx: ReadTx,
@@ -101,7 +101,8 @@ function suggestMoment(
 ): (Suggestion & { isStandby: boolean }) | undefined {
   const standby = tx.standbysOfVolume(lost.volume).find(({ primaryId }) => primaryId === lost.nodeId)
   const isPromoted = standby?.isDefault !== true || hasLastCopy(tx, standby) || isProtected(tx, lost.stack)
-  const way = findMomentOnNodes(tx, lost, mayBeStandby && !isPromoted)
+  const needsEarlierCode = standby?.last?.isBeforeRestore === true
+  const way = findMomentOnNodes(tx, lost, mayBeStandby && (!isPromoted || needsEarlierCode))
   if (!way) return undefined
   const { kind, timeMs, data, command } = way
   const nodes = [...new Set(data.flatMap(({ nodeId }) => tx.get('node', nodeId) ?? []))]
@@ -125,7 +126,12 @@ function suggestBackups(tx: ReadTx, nodeId: string, volume: string, lost: LostDa
   const isUsable = node?.status.state === NodeState.ready && !hasFailedDisk(node)
   // A restored swarm may not know the newest backup.
   if (holdsSchedules(tx))
-    return [{ text: `"skep volume backups ${volume}", and choose the newest for ${commandForBackup(volume, 'ID', !isUsable)}`, momentMs: last.timeMs }]
+    return [
+      {
+        text: `"skep volume backups ${volume}", and choose the newest for ${commandForBackup(volume, 'ID', !isUsable)}`,
+        momentMs: last.timeMs,
+      },
+    ]
   const command = commandForBackup(volume, last.id.slice(0, 8), !isUsable)
   const ofVolume = {
     text: `${command} to use the backup of ${new Date(last.timeMs).toISOString()}, which loses the later writes`,

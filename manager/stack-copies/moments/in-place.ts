@@ -2,6 +2,7 @@ import { TimeLimit } from '#base/clock.js'
 import { conflict, notFound, unavailable } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import type { RestorePlan } from '#model/backups/restore-requests.js'
+import type { StackDescription } from '#model/backups/stack-backup.js'
 import type { RestoreOrder } from '#model/backups/stack-restore.js'
 import type { ServiceId } from '#model/ids.js'
 import { outdatedPlan } from '#model/stacks/change-plan.js'
@@ -9,7 +10,7 @@ import { findOutsideWriters } from '../../control/outside-writers.js'
 import { changeBytesMax } from '../../stacks/record.js'
 import { membersOf } from '../../stacks/rules/members.js'
 import { addMissingVariables } from '../../stacks/rules/source.js'
-import type { ReadTx } from '../../store/store.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
 import { findSnapshotOf } from '../restore/from-snapshot.js'
 import { listMissingImages } from '../restore/missing-images.js'
 import { checkMayRestore, checkRestoreTurn, checkStandaloneUsers, choiceIdOf } from '../restore/obstacles.js'
@@ -116,13 +117,17 @@ async function start(deps: RestoreDeps, choice: Choice, agreedId = ''): Promise<
     checkHasAllMembers(moment.description, moment.id)
     replaceRestore(tx, order, ids.objectId(), clock.nowMs())
     if (moment.variables) addMissingVariables(tx, stack, moment.variables)
-    if (moment.snapshot) return
-    if (tx.get('stackSnapshot', id)) tx.remove('stackSnapshot', id)
-    const { description } = moment
-    startSnapshot(
-      tx,
-      { id, stack, description, cause: 'choice', state: 'kept', actor, beforeRevision: 0 },
-      clock.nowMs(),
-    )
+    if (!moment.snapshot) recordChoice(tx, order, moment.description, clock.nowMs())
   }, changeBytesMax)
+}
+
+/** Gives a moment without a snapshot the record from which its restore reads it. */
+export function recordChoice(
+  tx: WriteTx,
+  { backupId: id, stack, actor }: RestoreOrder,
+  description: StackDescription,
+  nowMs: number,
+): void {
+  if (tx.get('stackSnapshot', id)) tx.remove('stackSnapshot', id)
+  startSnapshot(tx, { id, stack, description, cause: 'choice', state: 'kept', actor, beforeRevision: 0 }, nowMs)
 }

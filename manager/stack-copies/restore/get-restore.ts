@@ -1,5 +1,5 @@
 import { notFound } from '#base/errors.js'
-import type { StackRestore } from '#model/backups/stack-restore.js'
+import { isFallback, type StackRestore } from '#model/backups/stack-restore.js'
 import type { ReadTx } from '../../store/store.js'
 import { momentIdOf } from '../rules/snapshots.js'
 import { withSnapshotProgress } from './from-snapshot.js'
@@ -9,7 +9,7 @@ export function getRestore(tx: ReadTx, stack: string): StackRestore {
   const found = tx.get('stackRestore', stack)
   if (!found) throw notFound(`stack ${stack} has no recent restore`)
   const { place: _, fork: _variables, ...restore } = found
-  const replaced = tx.get('stackSnapshot', restore.restoreId)
+  const replaced = isFallback(restore) ? undefined : tx.get('stackSnapshot', restore.restoreId)
   const undo = replaced && ['taking', 'kept'].includes(replaced.state) && { undoMoment: momentIdOf(replaced) }
   return { ...withSnapshotProgress(tx, restore), ...undo }
 }

@@ -1,14 +1,23 @@
 /* The restore of a backup needs no particular node. If one is lost during the swap, it begins again on the others. */
+import { listSome } from '#base/list-some.js'
 import { messageOf } from '#base/errors.js'
 import type { StackDescription } from '#model/backups/stack-backup.js'
-import { withFailure, type RestoreOrder, type RestorePart, type StackRestore } from '#model/backups/stack-restore.js'
+import {
+  isOfLayers,
+  withFailure,
+  type RestoreOrder,
+  type RestorePart,
+  type StackRestore,
+} from '#model/backups/stack-restore.js'
 import { isDownOrRemoved } from '#model/node.js'
 import type { ChangeDeps } from '../../control/deps.js'
 import { keepsItsFiles } from '../../data/rules/directory-homes.js'
 import type { ReadTx } from '../../store/store.js'
 import { adaptHostConstraints } from '../rules/host-constraints.js'
+import { findBackupPlace } from '../rules/place.js'
 import { replaceRestore } from '../rules/restores.js'
 import { describeWithAllData } from '../rules/snapshot-contents.js'
+import { findStandbyForSwap } from '../rules/standby-moments.js'
 import { adviseRepair } from '../rules/way-back-advice.js'
 import { overlap } from './homes.js'
 import { planRestore, type PlannedRestore } from './plan.js'
@@ -31,8 +40,29 @@ export function withAwaitedNode(
   return next.error === restore.error ? restore : next
 }
 
-export const adviseOtherNodes = (tx: ReadTx, restore: StackRestore): string =>
-  `To use the other nodes instead, ${adviseRepair(tx, restore)}`
+export function adviseOtherNodes(tx: ReadTx, restore: StackRestore): string {
+  if (!restore.place && !findBackupPlace(tx) && !findStandbyForSwap(tx, restore))
+    return 'No standby copy or backup can take its place'
+  return `To use the other nodes instead, ${adviseRepair(tx, restore)}`
+}
+
+/** The replicas' own files stop no restore. A snapshot has them only on their node, so those of a lost one are given up. */
+export function withoutLostLayers(tx: ReadTx, restore: StackRestore): StackRestore {
+  const { parts, restoreId, leftovers, shortfall } = restore
+  const lost = parts.filter(({ nodeId, state }) => state !== 'swapped' && isDownOrRemoved(tx.get('node', nodeId)))
+  if (lost.length === 0 || !lost.every(isOfLayers)) return restore
+  const replicas = listSome(
+    lost.flatMap(({ users }) => users.map(({ service, slot }) => (slot > 0 ? `${service}.${slot}` : service))),
+  )
+  const nodes = [...new Map(lost.map(({ nodeId, nodeName }) => [nodeId, nodeName]))]
+  const text = `the files that ${replicas} had outside of volumes did not come back, because ${listSome(nodes.map(([, name]) => name))} went down`
+  return {
+    ...withFailure(restore, undefined),
+    parts: parts.filter((part) => !lost.includes(part)),
+    leftovers: [...leftovers, ...nodes.map(([nodeId]) => ({ nodeId, restoreId }))],
+    shortfall: shortfall === undefined ? text : `${shortfall}, and ${text}`,
+  }
+}
 
 /**
  * Only a plan that works replaces the restore, because one that waits goes on by itself when its node is back. Rejects if the
@@ -63,7 +93,7 @@ export async function leaveLostNode(
     const present = tx.get('stackRestore', stack)
     const lost = present?.restoreId === restoreId && mayLeaveLostNode(tx, present) && findLostPart(tx, present)
     if (!lost) return true
-    if ('parts' in planned && replacesAllLostData(tx, stack, planned.parts) && keepsConstraints(tx, planned)) {
+    if ('parts' in planned && needsNoConsent(tx, planned)) {
       replaceRestore(tx, { ...order, firstId }, ids.objectId(), clock.nowMs())
       return true
     }
@@ -75,6 +105,10 @@ export async function leaveLostNode(
   })
   if (!hasLeft) throw new Error('the other nodes cannot take the place of a lost one')
 }
+
+/** Whether the leader may carry the plan out in the place of one that a user has agreed to. */
+export const needsNoConsent = (tx: ReadTx, planned: PlannedRestore): boolean =>
+  replacesAllLostData(tx, planned.order.stack, planned.parts) && keepsConstraints(tx, planned)
 
 /** Only a user may let a task start without data that the backup lacks. */
 function replacesAllLostData(tx: ReadTx, stack: string, parts: readonly RestorePart[]): boolean {

@@ -23,6 +23,7 @@ import { loadSavedImages } from '../rules/load-images.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { supplyReadPaths } from '../rules/read-paths.js'
 import { findRecovery, withNewerData } from '../rules/recovery.js'
+import { outdateStandbyCopies } from '../rules/standby-moments.js'
 import { listContents, placeNameOf } from './contents.js'
 import { findFiles } from './find-files.js'
 import { findSnapshotOf, getKeptSnapshot, listKeptOrigins } from './from-snapshot.js'
@@ -82,7 +83,12 @@ export class RestoreSteps {
     // A node may have lost its staged data. If that cannot be mended, it is at least known what the others have done.
     await this.stageAll()
     await this.swapStaged()
-    await this.update(() => ({ phase: 'starting', isMixed: false }))
+    await this.deps.store.update((tx) =>
+      outdateStandbyCopies(
+        tx,
+        this.write(tx, () => ({ phase: 'starting', isMixed: false })),
+      ),
+    )
   }
 
   /** Rejects if the restore has to wait for its lost node. */

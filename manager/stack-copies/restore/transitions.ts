@@ -1,7 +1,9 @@
 /* The changes of a restore that follow from the store alone. */
 import {
   hasRestoreEnded,
+  isFallback,
   isPreparing,
+  isSwitching,
   withFailure,
   type RestorePart,
   type StackRestore,
@@ -17,7 +19,7 @@ import type { ReadTx } from '../../store/store.js'
 import { findReplicaSet, hasPrimary } from '../rules/newest-members.js'
 import { waitForRestore } from '../rules/restore-gates.js'
 import { asDone, withOutcome } from '../rules/restores.js'
-import { adviseOtherNodes, findLostPart, mayLeaveLostNode, withAwaitedNode } from './lost-node.js'
+import { adviseOtherNodes, findLostPart, mayLeaveLostNode, withAwaitedNode, withoutLostLayers } from './lost-node.js'
 import { findRestoreWait } from './obstacles.js'
 
 /** Some software needs the late members before any member works, so they do not wait for ever. */
@@ -34,8 +36,17 @@ export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number)
   const isSwapping = phase === 'swapping' && restore.error === ''
   if ((isMixed || phase === 'starting') && !isSwapping && membersOf(tx, stack, 'service').length === 0)
     return { ...(hasRestoreEnded(phase) ? restore : fail({ kind: 'stack-removed' })), isMixed: false }
-  if (phase === 'stopping')
-    return hasTasks(tx, stack, restore.only?.services) ? restore : { ...restore, phase: 'swapping', changedAtMs: nowMs }
+  // It stays in its phase, because `stopping` proves that no node has replaced any data.
+  if (lost && isSwitching(phase) && restore.kind === 'rollback' && !restore.only) {
+    const rest = withoutLostLayers(tx, restore)
+    return rest === restore ? withAwaitedNode(restore, lost, adviseOtherNodes(tx, restore)) : rest
+  }
+  if (phase === 'stopping') {
+    const stopping = hasKind(restore.failure, 'node-awaited') ? withFailure(restore, undefined) : restore
+    return hasTasks(tx, stack, restore.only?.services)
+      ? stopping
+      : { ...stopping, phase: 'swapping', changedAtMs: nowMs }
+  }
   if (phase === 'swapping') {
     if (!lost) return restore
     if (restore.only) return fail({ kind: 'node-lost', nodeId: lost.nodeId, nodeName: lost.nodeName })
@@ -50,7 +61,10 @@ export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number)
   if (phase !== 'starting') return restore
   const revision = tx.get('stack', stack)?.revisions.find(({ number }) => number === restore.revision)
   if (revision?.outcome === 'running') return restore
-  if (revision?.outcome === 'completed' && revision.proof) return asDone(restore, revision.proof, nowMs)
+  if (revision?.outcome === 'completed' && revision.proof)
+    return isFallback(restore)
+      ? fail({ kind: 'error', detail: 'its snapshot is out of reach' })
+      : asDone(restore, revision.proof, nowMs)
   return fail((revision && failureOfRevision(revision)) ?? { kind: 'stack-changed' })
 }
 

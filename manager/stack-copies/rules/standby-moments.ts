@@ -5,10 +5,10 @@ import { parseHeldStandby } from '#model/backups/kept-set.js'
 import type { StackDescription } from '#model/backups/stack-backup.js'
 import { standbyIdPrefix } from '#model/backups/stack-moment.js'
 import { isPreparing, isSwitching, type StackRestore } from '#model/backups/stack-restore.js'
-import { goodCopyOf, type StandbyCopy } from '#model/data/volume-standby.js'
+import { goodCopyOf, type StandbyCopy, type VolumeStandby } from '#model/data/volume-standby.js'
 import { isDownOrRemoved } from '#model/node.js'
 import { listStackVolumes } from '../../data/rules/stack-volumes.js'
-import type { ReadTx } from '../../store/store.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
 
 export interface StandbyMoment {
   id: string
@@ -35,17 +35,54 @@ export function listStandbyMoments(tx: ReadTx, stack: string): StandbyMoment[] {
   }))
 }
 
-/** The standby copy of a lost node that has all data of a swap which waits for that node. Like a backup, it can end that swap. */
-export function findStandbyForSwap(tx: ReadTx, { stack, phase, parts, only }: StackRestore): StandbyMoment | undefined {
-  if (phase !== 'swapping' || only) return undefined
-  const names = parts.flatMap((part) => part.names)
+/**
+ * The standby copy of a lost node that has all data which a swap may have touched while it waits for that node. Like a backup, it can
+ * end that swap.
+ */
+export function findStandbyForSwap(tx: ReadTx, restore: StackRestore): StandbyMoment | undefined {
+  const { stack, phase, parts, only } = restore
+  if (!isSwitching(phase) || only) return undefined
+  const isLost = (nodeId: string): boolean => isDownOrRemoved(tx.get('node', nodeId))
+  const touched = isUntouched(tx, restore) ? parts.filter(({ nodeId }) => isLost(nodeId)) : parts
+  const names = touched.flatMap((part) => part.names)
   return listStandbyMoments(tx, stack).find(
     ({ primaryId, volumes }) =>
-      isDownOrRemoved(tx.get('node', primaryId)) &&
+      isLost(primaryId) &&
       parts.some(({ nodeId, state }) => nodeId === primaryId && state !== 'swapped') &&
-      volumes.every(({ copy }) => !isDownOrRemoved(tx.get('node', copy.nodeId))) &&
+      volumes.every(({ copy }) => !isLost(copy.nodeId)) &&
       names.every((name) => volumes.some((one) => one.name === name)),
   )
+}
+
+/** Whether all nodes still have the stack's data of one moment: none was told to swap it, or to set it aside. */
+function isUntouched(tx: ReadTx, { phase, restoreId }: StackRestore): boolean {
+  const replaced = phase === 'stopping' ? tx.get('stackSnapshot', restoreId)?.description : undefined
+  return replaced !== undefined && !replaced.failures && replaced.data.every(({ timeMs }) => timeMs === 0)
+}
+
+/** The restore that has replaced the services of these volumes, until they run again. */
+export function findRestoreOf(tx: ReadTx, { primaryId, volumes }: VolumeStandby): StackRestore | undefined {
+  return tx
+    .list('stackRestore')
+    .filter(({ phase, isMixed, only }) => !only && (isMixed || phase === 'starting'))
+    .find(({ parts }) =>
+      parts.some(({ nodeId, names }) => nodeId === primaryId && names.some((name) => volumes.includes(name))),
+    )
+}
+
+/** Whether a restore reads the standby copy, or a new copy could have data that belongs to other code than that of its time. */
+export function isHeldByRestore(tx: ReadTx, standby: VolumeStandby): boolean {
+  const restore = findRestoreOf(tx, standby)
+  return (restore?.isMixed === true && restore.phase !== 'stopping') || listStandbyReaders(tx, standby.id).length > 0
+}
+
+/** Call it in the transaction that ends a swap. The primary may die before it has reported that its data was replaced. */
+export function outdateStandbyCopies(tx: WriteTx, { parts }: StackRestore): void {
+  for (const { nodeId, names } of parts)
+    for (const name of names)
+      for (const standby of tx.standbysOfVolume(name))
+        if (standby.primaryId === nodeId && standby.last && !standby.last.isBeforeRestore)
+          tx.update('volumeStandby', { ...standby, last: { ...standby.last, isBeforeRestore: true } })
 }
 
 /** The ids of the standby records whose copies have data of the moment. */

@@ -36,7 +36,8 @@ function listKnownMoments(tx: ReadTx, stack: string): KnownMoment[] {
     kind: kindOfSnapshot(one),
   }))
   if (removal?.state === 'kept') moments.push({ ...removal.description, id: removalMomentId, kind: 'removal' })
-  for (const backup of [incremental, last]) if (backup) moments.push({ ...backup, id: shortId(backup.id), kind: 'backup' })
+  for (const backup of [incremental, last])
+    if (backup) moments.push({ ...backup, id: shortId(backup.id), kind: 'backup' })
   return [...moments, ...listCopies(tx, stack)].sort((a, b) => b.timeMs - a.timeMs)
 }
 

@@ -1,4 +1,5 @@
 import { kindOf, messageOf } from '#base/errors.js'
+import type { StackRestore } from '#model/backups/stack-restore.js'
 import { plannedPeriodMsOf } from '#model/data/copy-pace.js'
 import { listDefaultCopyMounts } from '#model/data/failover.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
@@ -28,7 +29,7 @@ import { listLeavingSlots } from '../../data/moves/stack-standbys.js'
 import { fallsBehindAtMs, hasFallenBehind } from '../../data/rules/failover-policy.js'
 import { isPausing } from '../../data/rules/moving-volumes.js'
 import { isLastCopyDue } from '../../data/rules/orderly-stops.js'
-import { listStandbyReaders } from '../../stack-copies/rules/standby-moments.js'
+import { findRestoreOf, isHeldByRestore } from '../../stack-copies/rules/standby-moments.js'
 
 export interface StandbyLoopDeps extends LoopDeps, StepDeps {}
 
@@ -142,7 +143,7 @@ class StandbyLoop implements LoopHandler {
     } else if (change.table === 'volumeStandby') {
       if (change.action === 'update') return this.checkSoon()
     } else if (change.table === 'stackRestore') {
-      return change.object.phase === change.old?.phase ? undefined : this.checkSoon()
+      return change.object.phase === change.old?.phase ? undefined : this.noteRestore(change.object)
     } else if (change.table !== 'directoryLocation') return
     this.planAtMs = -Infinity
     this.checkSoon()
@@ -170,6 +171,13 @@ class StandbyLoop implements LoopHandler {
     for (const { serviceId, volume } of view.list('volumeLocation'))
       if (stackOf(view.get('service', serviceId)) === stack)
         for (const { id } of view.standbysOfVolume(volume)) this.urgentIds.add(id)
+  }
+
+  /** Rounds have to stop before the swap, and no copy has the restored data after it. */
+  private noteRestore({ phase, parts }: StackRestore): void {
+    this.isDue = true
+    for (const name of phase === 'starting' ? parts.flatMap(({ names }) => names) : [])
+      for (const { id } of this.deps.store.view().standbysOfVolume(name)) this.urgentIds.add(id)
   }
 
   /** A volume that has gone back gets a new identity. Its standby copy can be restored once a round has set it aside. */
@@ -236,8 +244,14 @@ class StandbyLoop implements LoopHandler {
         wanted,
       )
     })
-    await batch(store, records, (tx, { id, volumes }) => {
-      if (!owners.has(id) && !isOutdated(tx, volumes)) recordUnwanted(tx, id)
+    // The services that a restore has made anew ask for the copy only once their tasks have started.
+    await batch(store, records, (tx, record) => {
+      const isKept =
+        owners.has(record.id) ||
+        isOutdated(tx, record.volumes) ||
+        findRestoreOf(tx, record) ||
+        findRestoreOf(view, record)
+      if (!isKept) recordUnwanted(tx, record.id)
     })
     if (store.view().count('volumeStandby') > 0)
       this.planAtMs = Math.min(this.planAtMs, clock.monotonicMs() + planEveryMs)
@@ -364,8 +378,9 @@ function becomesOverdueAtMs(record: VolumeStandby): number {
 }
 
 /** A move has the volumes to itself from its pause on, and a promotion or restore needs the copy until it has ended. */
-function mayWork(tx: ReadTx, { id, volumes, primaryId, targetId, everyMs }: VolumeStandby): boolean {
-  if (listStandbyReaders(tx, id).length > 0) return false
+function mayWork(tx: ReadTx, record: VolumeStandby): boolean {
+  const { volumes, primaryId, targetId, everyMs } = record
+  if (isHeldByRestore(tx, record)) return false
   const isReady = (nodeId: string): boolean => tx.get('node', nodeId)?.status.state === NodeState.ready
   if (volumes.some((name) => tx.movesOfVolume(name).some(isPausing))) return false
   // A restored swarm may yet choose the standby copy.

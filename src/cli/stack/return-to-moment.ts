@@ -74,7 +74,7 @@ export async function returnToMoment(
   if (ended.Phase === 'no-room' && !ended.FromSnapshot && stack === original)
     throw conflict(`${describeRestoreError(ended, stack)}\n${adviseMakingRoom(stack)}`)
   if (ended.Phase !== 'done') throw conflict(describeRestoreError(ended, stack))
-  stdout.write(describeRestored(ended, stack))
+  stdout.write(escapeInLines(describeRestored(ended, stack)))
   await warnOfUnreachableSites(context, stack)
   if (copy !== undefined)
     stdout.write(`Look into it with "skep service exec", and remove it with "skep stack rm --volumes ${copy}".\n`)

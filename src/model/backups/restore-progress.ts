@@ -30,7 +30,8 @@ export function describeRestoreProof({ Proof }: StackRestoreJson): string {
 }
 
 export function describeRestored(ended: StackRestoreJson, stack: string): string {
-  return `Stack ${stack} is restored, and runs as revision ${ended.Revision}.\n${describeRestoreProof(ended)}`
+  const warning = ended.Shortfall === undefined ? '' : `${asSentence(ended.Shortfall)}\n`
+  return `Stack ${stack} is restored, and runs as revision ${ended.Revision}.\n${warning}${describeRestoreProof(ended)}`
 }
 
 /** A stack that had no services has no moment before its restore. */
@@ -49,10 +50,11 @@ export function describeWayBack({ Kept, ConsumesSnapshot, UndoMoment }: StackRes
 }
 
 export function describeRestoreError(
-  { Phase, Error: error, SiteError, Revision, Warning }: StackRestoreJson,
+  { Phase, Error: error, SiteError, Revision, Warning, Shortfall }: StackRestoreJson,
   stack: string,
 ): string {
   if (Warning !== '') return `Stack ${stack} was not restored. ${asSentence(error)} ${asSentence(Warning)}`
+  if (Shortfall !== undefined) return `Stack ${stack} was not restored. ${asSentence(error)} ${asSentence(Shortfall)}`
   if (Phase === 'cancelled') return `The restore of ${stack} was cancelled. ${nothingChanged}`
   if (Revision === 0) return `Stack ${stack} was not restored. ${asSentence(error)} ${nothingChanged}`
   if (SiteError) return `The data of ${stack} is restored, but ${SiteError}\nSee "skep status ${stack}".`

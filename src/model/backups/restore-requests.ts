@@ -113,6 +113,8 @@ export interface StackRestoreJson {
   SiteError?: string
   /** Empty unless the restore was held up after it had replaced only a part of the data. */
   Warning: string
+  /** Set if it has gone on without a lost node: what the stack has got instead of what was planned. */
+  Shortfall?: string
   /** The stack's new revision, or 0 as long as the stack is untouched. */
   Revision: number
   Data: RestoredDataJson[]
@@ -145,6 +147,7 @@ export function encodeRestorePlan(plan: RestorePlan): RestorePlanJson {
 }
 
 export function encodeRestore(restore: StackRestore): StackRestoreJson {
+  const isInPlace = restore.revision > 0 && !restore.isMixed
   return {
     ID: restore.firstId ?? restore.restoreId,
     BackupID: restore.backupId,
@@ -155,6 +158,7 @@ export function encodeRestore(restore: StackRestore): StackRestoreJson {
     ...(restore.proof && { Proof: encodeProof(restore.proof) }),
     ...(restore.failure?.kind === 'site-fails' && { SiteError: describeRevisionFailure(restore.failure) }),
     Warning: describeHalfRestored(restore) ?? '',
+    ...(isInPlace && restore.shortfall !== undefined && { Shortfall: restore.shortfall }),
     Revision: restore.revision,
     Data: restore.parts.flatMap(encodePart),
     Kept: restore.kept.map(({ nodeName, name, keptAs }) => ({ NodeName: nodeName, Name: name, KeptAs: keptAs })),

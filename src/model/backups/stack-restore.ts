@@ -29,6 +29,8 @@ export interface RestoreOrder {
   planId?: string
   /** Set if it has begun again without a lost node: the id by which clients follow it. */
   firstId?: string
+  /** Set if it goes on without a lost node, and so cannot do all that was planned. It says what the stack gets instead. */
+  shortfall?: string
   /**
    * Set if the leader takes back only the volumes of these services, after their new version never became ready. The others
    * run on. No data depends on data that stays, so this restore may end at any point.
@@ -125,6 +127,9 @@ export interface KeptData {
 export function withFailure({ failure: _, ...restore }: StackRestore, failure: Failure | undefined): StackRestore {
   return failure ? { ...restore, error: restoreMessage(failure), failure } : { ...restore, error: '' }
 }
+
+/** Whether it gives the stack its earlier state back, in the place of a rollback whose snapshot is on a lost node. */
+export const isFallback = ({ kind, firstId }: RestoreOrder): boolean => kind === 'rollback' && firstId !== undefined
 
 export function hasRestoreEnded(phase: RestorePhase): phase is RestoreOutcome {
   return phase === 'done' || phase === 'failed' || phase === 'no-room' || phase === 'cancelled'

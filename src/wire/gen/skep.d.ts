@@ -16429,6 +16429,9 @@ export namespace skep {
             /** StackRestore firstId. */
             firstId?: (string|null);
 
+            /** StackRestore shortfall. */
+            shortfall?: (string|null);
+
             /**
              * Creates a new StackRestore instance using the specified properties.
              * @param [properties] Properties to set
@@ -16556,6 +16559,9 @@ export namespace skep {
 
                 /** StackRestore firstId */
                 firstId?: (string|null);
+
+                /** StackRestore shortfall */
+                shortfall?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

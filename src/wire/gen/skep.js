@@ -25302,6 +25302,7 @@ export const skep = $root.skep = (() => {
             StackRestore.prototype.only = null;
             StackRestore.prototype.neighbourIds = $util.emptyArray;
             StackRestore.prototype.firstId = null;
+            StackRestore.prototype.shortfall = null;
 
             let $oneOfFields;
 
@@ -25332,6 +25333,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(StackRestore.prototype, "_firstId", {
                 get: $util.oneOfGetter($oneOfFields = ["firstId"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StackRestore.prototype, "_shortfall", {
+                get: $util.oneOfGetter($oneOfFields = ["shortfall"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -25415,6 +25422,8 @@ export const skep = $root.skep = (() => {
                         writer.uint32(322).string(message.neighbourIds[i]);
                 if (message.firstId != null)
                     writer.uint32(330).string(message.firstId);
+                if (message.shortfall != null)
+                    writer.uint32(338).string(message.shortfall);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -25695,6 +25704,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.firstId = reader.stringVerify();
                             message._firstId = "firstId";
+                            continue;
+                        }
+                    case 42: {
+                            if (wireType !== 2)
+                                break;
+                            message.shortfall = reader.stringVerify();
+                            message._shortfall = "shortfall";
                             continue;
                         }
                     }

@@ -5,6 +5,7 @@ import { describeFailover } from '#manager/changes/failover-notes.js'
 import { standbyFaults } from '#manager/monitoring/problems/volume-faults.js'
 import { forecastFaults } from '#manager/forecast/faults.js'
 import { forecastLosses } from '#manager/forecast/forecast.js'
+import { startRestore } from '#manager/stack-copies/rules/restores.js'
 import { finishSteps } from '#manager/store/steps.js'
 import { strayLocationId, volumeLocationId } from '#model/data/volume-location.js'
 import type { NodeId } from '#model/ids.js'
@@ -114,6 +115,35 @@ describe('x-failover', () => {
       placed().map(({ nodeId }) => nodeId),
       ['n3', 'n3'],
     )
+  })
+
+  it('keeps its copy as it is while a restore replaces the services and their data', async () => {
+    await deploy('auto')
+    swarm.manager.leaveOut('stack restores')
+    await swarm.manager.store.update((tx) => {
+      const order = {
+        kind: 'rollback',
+        stack: 'shop',
+        original: 'shop',
+        backupId: '',
+        actor: { kind: 'socket' },
+      } as const
+      startRestore(tx, order, 'restore', 0)
+      const amounts = { bytes: 0, stagedBytes: 0, users: [], lateUsers: [] }
+      const parts = [
+        { snapshotId: '', nodeId: 'n1', nodeName: 'n1', state: 'staged' as const, names: ['data'], ...amounts },
+      ]
+      tx.update('stackRestore', {
+        ...must(tx.get('stackRestore', 'shop'), 'it has begun'),
+        phase: 'swapping',
+        isMixed: true,
+        parts,
+      })
+      for (const { id } of tx.list('service')) tx.remove('service', id)
+    })
+    const { everyMs, last } = standby.record
+    await standby.pass(25_000)
+    assert.deepEqual([standby.record.everyMs, standby.record.last], [everyMs, last])
   })
 
   it('has no overdue copy while the first one after a failover is on its way', async () => {

@@ -1,17 +1,25 @@
 import { strict as assert } from 'node:assert'
 import { planPromotion } from '#manager/data/moves/promotions.js'
+import { relocateVolumes } from '#manager/data/moves/transitions.js'
+import { asideName } from '#model/data/kept-volume.js'
 import { suggestCopies } from '#manager/data/rules/promotion-hint.js'
+import { toLayerPart } from '#manager/stack-copies/restore/layers.js'
 import { summarizeUndo } from '#manager/stack-copies/rules/undo-summary.js'
 import { findAftermath } from '#manager/stacks/rules/aftermath.js'
+import { getRestore } from '#manager/stack-copies/restore/get-restore.js'
+import { describeRestored, describeRestoreError } from '#model/backups/restore-progress.js'
+import { encodeRestore } from '#model/backups/restore-requests.js'
+import type { ServiceSpec } from '#model/service.js'
+import { testNode } from '#test/support/cluster/manager-loops.js'
 import { heldInStandby, heldInVolume } from '#model/backups/kept-set.js'
 import type { HeldCopy } from '#model/data/volume-copy.js'
 import type { NodeId } from '#model/ids.js'
 import { questions } from '#model/questions/questions.js'
 import { followAdvice } from '#test/support/advice.js'
-import { inJson } from '#test/support/cluster/asked-nodes.js'
-import { deployAndWrite, rollBackUpTo } from './rollback-steps.js'
+import { inJson, nodesAnswering } from '#test/support/cluster/asked-nodes.js'
+import { deployAndWrite, rollBackUpTo, startRollback } from './rollback-steps.js'
 import { runCommand } from './run-command.js'
-import { admin, specOf, World } from './world.js'
+import { admin, specOf, withTask, World } from './world.js'
 
 const volumes = ['shop_data', 'shop_files']
 const oldId = 'old-0a1b2c3d'
@@ -40,7 +48,7 @@ describe('the moments of a stack whose host is lost', () => {
     const list = inJson(async (nodeId, _kind, volume) => ({
       copies: (nodeId === other && held.get(String(volume))) || [],
     }))
-    world.deps.askNode = (nodeId, kind, ...rest) =>
+    world.deps.askNode = world.manager.askNode = (nodeId, kind, ...rest) =>
       (kind === questions.volumeCopies.kind ? list : askNode)(nodeId, kind, ...rest)
     await deploy(1, 'monday')
     home = world.nodeOf('shop_db')
@@ -140,10 +148,108 @@ describe('the moments of a stack whose host is lost', () => {
     await copy()
     await rollBackUpTo(world, 'swap', home)
     await world.setDown(home)
-    await world.manager.pass(5_000, 2_500)
+    await world.manager.pass(60_000, 5_000)
     assert.equal(advise(), '')
     await follow(world.record().error)
     assert.deepEqual(world.listStarts(), ['shop_db db:2 tuesday tuesday'])
+  })
+
+  /** Deploys version 2 with `x-failover: true` in a swarm of three managers, and makes its standby copy. */
+  async function deployWithFailover(...others: ServiceSpec[]): Promise<void> {
+    const { manager } = world
+    const listFences = (nodeId: string) =>
+      world.view.tasksByNode(nodeId).flatMap(({ id, fence }) => (fence ? { taskId: id, version: fence.version } : []))
+    manager.askNode = nodesAnswering(questions.fences, listFences, manager.askNode)
+    await manager.store.update((tx) => {
+      const third = testNode('n3')
+      tx.create('node', { ...third, spec: { ...third.spec, availability: 'pause' } })
+      for (const [at, node] of tx.list('node').entries())
+        tx.update('node', {
+          ...node,
+          managerStatus: { raftId: at + 1, address: '', leader: at === 0, reachability: 'reachable' },
+        })
+    })
+    const labels = { 'skep.failover': 'auto' }
+    await deployAndWrite(world, [specOf('shop_db', 'db:1', volumes, { labels }), ...others], 'monday')
+    await deployAndWrite(world, [specOf('shop_db', 'db:2', volumes, { labels }), ...others], 'tuesday')
+    await copy()
+  }
+
+  const describeEnd = (): string => describeRestoreError(encodeRestore(getRestore(world.view, 'shop')), 'shop')
+
+  it('end such a rollback by themselves with x-failover, which its client learns as a failure', async () => {
+    await deployWithFailover()
+    await rollBackUpTo(world, 'swap', home)
+    const { restoreId } = world.record()
+    await world.setDown(home)
+    assert.match(await world.finish(), /^failed/)
+    assert.deepEqual(
+      [world.listStarts(), encodeRestore(world.record()).ID],
+      [['shop_db db:2 tuesday tuesday'], restoreId],
+    )
+    assert.match(
+      describeEnd(),
+      /^Stack shop was not restored\. .* went down, so the stack has failed over to its standby/,
+    )
+  })
+
+  it('do so only after the fence has closed, and leave the data of other hosts as it is', async () => {
+    const pinned = withTask({ Placement: { Constraints: [`node.id==${other}`] } })
+    await deployWithFailover(specOf('shop_queue', 'queue', ['shop_queue'], pinned))
+    const { behave } = world.manager.agent
+    world.manager.agent.behave = (task) => (task.nodeId === home ? 'stubborn' : behave(task))
+    await startRollback(world)
+    await world.manager.pass(2_000, 1_000)
+    await world.setDown(home)
+    await world.manager.pass(20_000, 2_500)
+    assert.deepEqual([world.record().phase, world.listStarts()], ['stopping', []])
+    assert.match(await world.finish(), /^failed/)
+    assert.deepEqual(world.listStarts(), ['shop_db db:2 tuesday tuesday', 'shop_queue queue tuesday'])
+  })
+
+  it('end a rollback to an earlier host without a loss, if that host is lost', async () => {
+    await deploy(2, 'tuesday')
+    await world.manager.store.update((tx) =>
+      relocateVolumes(tx, { volumes, sourceId: home as NodeId, targetId: other as NodeId, targetName: other }),
+    )
+    for (const name of volumes) world.disks.set(`${other} ${name}`, 'wednesday')
+    await rollBackUpTo(world, 'swap', home)
+    await world.manager.store.update((tx) => {
+      for (const move of tx.list('volumeMove')) {
+        for (const name of move.volumes) {
+          const heldAs = heldInVolume(asideName(name, move.id))
+          keepOnOther(heldAs, [name])
+          world.keptOn(other).sets.get(heldAs)?.data.set(name, 'wednesday')
+        }
+        const takeover = { ...(move.takeover ?? assert.fail()), isSetAside: true }
+        tx.update('volumeMove', { ...move, takeover, uncleanNodeIds: [] })
+      }
+    })
+    await world.setDown(home)
+    assert.match(await world.finish(), /^failed/)
+    assert.match(describeEnd(), /its earlier code and data back, without a loss\.$/)
+    assert.deepEqual(world.listStarts(), ['shop_db db:2 wednesday wednesday'])
+  })
+
+  it("are restored without a replica's own files if only those were on the host, and the command says so", async () => {
+    await deploy(2, 'tuesday')
+    await copy()
+    const release = await rollBackUpTo(world, 'swap', home)
+    const part = toLayerPart(world.view.get('node', other) ?? assert.fail(), [
+      { service: 'shop_web', slot: 2, filesFrom: '' },
+    ])
+    const restore = world.record()
+    await world.manager.store.update((tx) =>
+      tx.update('stackRestore', { ...restore, parts: [...restore.parts, { ...part, state: 'staged' }] }),
+    )
+    await world.setDown(other)
+    release()
+    assert.deepEqual([await world.finish(), world.listStarts()], ['done', ['shop_db db:1 monday monday']])
+    assert.match(
+      describeRestored(encodeRestore(world.record()), 'shop'),
+      /files that shop_web.2 had .* did not come back/,
+    )
+    assert.equal(world.view.get('volumeStandby', 'standby')?.last?.isBeforeRestore, true)
   })
 
   it('are not advised after a failed deployment if that host has them', async () => {

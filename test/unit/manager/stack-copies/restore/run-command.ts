@@ -5,7 +5,9 @@ import { controlFixture } from '../../control/fixture.js'
 import type { World } from './world.js'
 
 export async function runCommand(world: World, line: string, options: LineOptions = {}): ReturnType<typeof runLine> {
-  await using daemon = await serveManager(world.manager, controlFixture(undefined, { restores: world.control }).control)
+  const { store, raft: cluster, ids } = world.manager
+  const { control } = controlFixture({ store, cluster, clock: world.manager.clock, ids }, { restores: world.control })
+  await using daemon = await serveManager(world.manager, control)
   const clock = new ManualClock()
   // The swarm's time passes between two polls, and no timeout ever comes.
   clock.setTimer = (delayMs, callback) => {

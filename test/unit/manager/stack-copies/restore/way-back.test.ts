@@ -242,9 +242,14 @@ describe('the advice of a way back', () => {
   })
 
   /** The database is on n1, which is lost, and the files are on n2. */
-  async function loseOneOfTwoHosts(addBackup: (world: World) => Promise<void>): Promise<World> {
+  async function loseOneOfTwoHosts(addBackup: (world: World) => Promise<unknown>): Promise<World> {
     const world = await World.create(2)
-    const files = specOf('shop_files', 'files', ['shop_files'], withTask({ Placement: { Constraints: ['node.id==n2'] } }))
+    const files = specOf(
+      'shop_files',
+      'files',
+      ['shop_files'],
+      withTask({ Placement: { Constraints: ['node.id==n2'] } }),
+    )
     await world.setDown('n2')
     await world.deploy([specOf('shop_db', 'db', ['shop_data'])])
     await world.setDown('n2', false)
@@ -264,7 +269,7 @@ describe('the advice of a way back', () => {
   })
 
   it('names a newer incremental backup first, also for a protected stack with data elsewhere', async () => {
-    await using world = await loseOneOfTwoHosts(async (one) => void (await backUp(one, 'incremental')))
+    await using world = await loseOneOfTwoHosts((one) => backUp(one, 'incremental'))
     await world.manager.store.update((tx) => updateStackRow(tx, 'shop', { isProtected: true }))
     const advice = suggestCopies(world.view, 'n1', 'shop_data')
     assert.match(advice, /^\. Or run "skep stack unprotect shop" and then .*other data\. Or run "skep volume restore/)
