@@ -9,6 +9,7 @@ import type { LooseBackup } from '#model/backups/loose-data.js'
 import { listLayerSnapshotIds, sumLayerBytes } from '#model/backups/saved-layers.js'
 import { wholeSwarm, type LastStackBackup } from '#model/backups/stack-backup-record.js'
 import { listAllGroups, type LeftOut, type SavedGroup, type StackDescription } from '#model/backups/stack-backup.js'
+import { isDownOrRemoved } from '#model/node.js'
 import { findBackupWaiter } from '../rules/backup-instead.js'
 import { isOnlyRead } from '../rules/groups.js'
 import { openRepository, type OpenedRepository } from './open-repository.js'
@@ -77,7 +78,10 @@ async function backUpStack(run: Run, { clusterId }: BackupPlace, opened: OpenedR
   const wholeAtMs = run.last?.wholeAtMs ?? run.last?.timeMs ?? 0
   const isUnwatched = results.some(({ group, fresh }) => fresh?.isWatched === false && !isOnlyRead(group))
   const made = { ...summary, id, revision, images, ...(ofPartial && { wholeAtMs }) }
-  return { made, failures, ...(isUnwatched && { unwatchedPauseMs: summary.pauseMs }) }
+  const lacksOnlyDownNodes =
+    ofImages.length === 0 &&
+    results.every(({ failure, group }) => !failure || isDownOrRemoved(deps.store.view().get('node', group.nodeId)))
+  return { made, failures, lacksOnlyDownNodes, ...(isUnwatched && { unwatchedPauseMs: summary.pauseMs }) }
 }
 
 /** The state is saved whatever becomes of the data outside stacks, because every recovery begins with it. */

@@ -48,6 +48,8 @@ export interface RunOutcome {
   /** With failures, the backup has older data than it should, or lacks a part. */
   made?: LastStackBackup
   failures: unknown[]
+  /** Set if all that has failed is data on nodes that are down. To try that again costs nothing. */
+  lacksOnlyDownNodes?: boolean
   /** The stack has changed meanwhile, so the run has to start again. */
   isOvertaken?: boolean
   /** Set if it has saved data that no increment can follow. */

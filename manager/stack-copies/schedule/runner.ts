@@ -92,11 +92,12 @@ export class Runner {
     )
     signal.throwIfAborted()
     for (const err of outcome.failures) log.warn('the incremental backup of a stack has failed', { stack, err })
-    const failures = await store.update((tx) => {
+    const failedCount = await store.update((tx) => {
       signal.throwIfAborted()
       return recordIncremental(tx, stack, outcome)
     })
     const { made, isOvertaken = false, unwatchedPauseMs } = outcome
+    const failures = outcome.lacksOnlyDownNodes ? 0 : failedCount
     // The record is one too.
     const snapshotCount = made ? countNewSnapshots(run, made) + 1 : 0
     return { startedMs, endedMs: clock.monotonicMs(), failures, isOvertaken, snapshotCount, unwatchedPauseMs }

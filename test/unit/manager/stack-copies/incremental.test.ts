@@ -115,6 +115,14 @@ describe('incremental backups', () => {
     )
   })
 
+  it("keep their pace for the stack's other data while a host is down", async () => {
+    await swarm.deploy('shop_web', [volume('files')], { node: 'n2' })
+    await swarm.backUpNow()
+    await swarm.setState('n2', 'down')
+    await keepWriting(31, 'data')
+    assert.equal(listIncrementals().length, 6)
+  })
+
   it('follow at once if a backup has older data of a volume with its own schedule', async () => {
     await swarm.deploy('shop_web', [volume('files', { 'skep.backup.schedule': '30 * * * *' })], { node: 'n2' })
     await swarm.backUpNow()
