@@ -1,13 +1,27 @@
+import { StatusError } from '#base/errors.js'
 import type { LiveSource } from '#engine/volume/patch/live-source.js'
+import { findRoomToKeep } from '#engine/volume/room.js'
 import { toIncrementId } from '#model/backups/increment-id.js'
 import type { SavedLink } from './backup-chains.js'
 import type { SaveDeps } from './backup-run.js'
 import type { MomentPart } from './part-readers.js'
+import type { ResticRepository } from './repository.js'
 import { addManifest, describeSource, listPatchFolders } from './save-moment.js'
 import { manifestFile, patchesFolder, type ManifestVolume } from './snapshots.js'
 
 /** To walk a source with more files would cost far more than its changes do. */
 const walkedInodesMax = 50_000
+
+/** Throws if a directory's disk is nearly full. Its last room is for the nightly backups, and for any containers on that disk. */
+export async function checkRoomForIncrement({ name, isOnServer }: ResticRepository): Promise<void> {
+  if (isOnServer) return
+  const { bytes, inodes } = await findRoomToKeep(name)
+  if (bytes < 0 || inodes < 0)
+    throw new StatusError(
+      'exhausted',
+      `the disk of the repository ${name} is nearly full. Free space on it, or enlarge it`,
+    )
+}
 
 /** Writes the patches of a moment as the next link of a chain. Without any, the link `before` has that moment too. */
 export async function saveIncrement(deps: SaveDeps, part: MomentPart, before: SavedLink): Promise<SavedLink> {

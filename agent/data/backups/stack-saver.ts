@@ -10,6 +10,7 @@ import type { SaveDeps } from './backup-run.js'
 import type { BoundPathsDeps } from './bound-paths.js'
 import { sortPresentSources } from './keep-plan.js'
 import { ResticRepository, type RepositoryDeps } from './repository.js'
+import { checkRoomForIncrement } from './save-increment.js'
 import { SharedMoments } from './shared-moments.js'
 import { describeSaved, skipLargeUnasked, sortSources, type SortedSources } from './stack-sources.js'
 import type { WriteTurn } from './write-turn.js'
@@ -118,6 +119,7 @@ export class StackSaver {
     let needsTurn = true
     const takeTurn = (): Promise<void> => (needsTurn ? turn.take() : Promise.resolve())
     if (open.size < keys.length) await turn.take().then(() => this.repositories.compare(repository, names))
+    if (isIncremental) await checkRoomForIncrement(repository)
     const clockOffsetMs = readClockOffsetMs(this.deps.clock)
 
     const capture = async (reading: LiveReading | string): Promise<Moment> => {
