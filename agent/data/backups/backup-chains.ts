@@ -5,12 +5,14 @@
  */
 import { statSync } from 'node:fs'
 import type { Clock } from '#base/clock.js'
+import type { Logger } from '#base/log.js'
 import { hasClockStepped, settleMs } from '#engine/volume/capture/change-tracker.js'
 import { findChangeSince } from '#engine/volume/changed-since.js'
 import type { FollowedSource, LiveSource } from '#engine/volume/patch/live-source.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { toResticId } from '#model/backups/increment-id.js'
 import type { VolumeBackup } from '#model/data/volume-backup.js'
+import { LostPacks } from './lost-packs.js'
 import type { ResticRepository } from './repository.js'
 import { idsPerCommandMax, type Manifest } from './snapshots.js'
 import type { SortedSources } from './stack-sources.js'
@@ -72,8 +74,13 @@ export interface ChainKey {
 /** Keeps the chain of each part of the stacks' data on this node. */
 export class BackupChains {
   private readonly chains = new Map<string, BackupChain>()
+  private readonly lostPacks: LostPacks
 
-  constructor(private readonly deps: { volumes: VolumeStore; clock: Clock; environment: NodeJS.ProcessEnv }) {}
+  constructor(
+    private readonly deps: { volumes: VolumeStore; clock: Clock; log: Logger; environment: NodeJS.ProcessEnv },
+  ) {
+    this.lostPacks = new LostPacks(deps.clock)
+  }
 
   /** Call it while the moment is open. The chain takes over the watches of the `live` sources. */
   put(key: ChainKey, link: SavedLink, live: readonly LiveSource[], timeMs: number, clockOffsetMs: number): BackupChain {
@@ -110,9 +117,16 @@ export class BackupChains {
       const chain = this.find(key)
       return chain && chain.followed.size > 0 && !chain.isFull ? { key, ids: chain.snapshotIds } : []
     })
+    await this.lostPacks.dropIfDue(repository)
     const wanted = open.flatMap(({ ids }) => ids)
     const present = await listPresent(repository, wanted)
-    return open.flatMap(({ key, ids }) => (ids.every((id) => present.has(id)) ? key : []))
+    const whole: ChainKey[] = []
+    for (const { key, ids } of open) {
+      if (ids.every((id) => present.has(id)) && !(await this.lostPacks.haveBroken(repository, encodeKey(key), ids)))
+        whole.push(key)
+      else this.deps.log.warn('the repository has lost data of a backup, so the next is whole', { stack: key.stack })
+    }
+    return whole
   }
 
   /** Ends the chains that no backup will continue. */

@@ -29,6 +29,7 @@ const dayMs = 20 * 3_600_000
 const lostPackPattern = /pack \w+: (does not exist|unexpected file size)/
 /** The index and the packs disagree. A download that fails gives other messages. */
 const staleIndexPattern = new RegExp(`${lostPackPattern.source}|not found in (index|repository)`)
+const missingDataPattern = /blob \S+ not found|not found in (index|repository)/
 
 /** Checks that the repository has all that its backups refer to, and reads the next share of the data if that is due. */
 export async function checkRepository({ checks, clock }: CheckDeps, repository: ResticRepository): Promise<void> {
@@ -81,6 +82,14 @@ export async function dropLostPacks(repository: ResticRepository): Promise<void>
       repository.name,
       ': it has lost data that new backups would rely on, and its index cannot be rebuilt. Allow the credentials to delete files, and back up again',
     )
+}
+
+/** Whether these snapshots need data that the index lacks. A repository that does not answer must not make them look damaged. */
+export async function lacksData(repository: ResticRepository, snapshotIds: readonly string[]): Promise<boolean> {
+  const end = await repository.attempt(['stats', '--json', '--no-lock', '--mode', 'raw-data', ...snapshotIds])
+  if (end.code === 0) return false
+  if (missingDataPattern.test(end.messages)) return true
+  throw repository.explain('find the damaged backups', end)
 }
 
 /**

@@ -35,9 +35,8 @@ export const foreignMatches: Record<string, Places> = {
   },
   restic: {
     'agent/data/backups/base-reader.ts': 1,
-    'agent/data/backups/catalog/damaged-records.ts': 1,
     'agent/data/backups/dead-locks.ts': 1,
-    'agent/data/backups/repository-checks.ts': 4,
+    'agent/data/backups/repository-checks.ts': 5,
     'agent/data/backups/repository.ts': 13,
     'agent/data/backups/restic.ts': 3,
     'agent/data/backups/download.ts': 2,

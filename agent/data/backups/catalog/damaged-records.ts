@@ -4,44 +4,55 @@ import { groupBy } from '#base/group.js'
 import { shortId } from '#base/short-id.js'
 import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import type { ResticRepository } from '../repository.js'
-import { listNeededParts, partIdOf, type Inventory, type StoredRecord } from './inventory.js'
+import { lacksData } from '../repository-checks.js'
+import { idsPerCommandMax } from '../snapshots.js'
+import { listNeededParts, partIdOf, type Inventory, type StoredRecord, type StoredRun } from './inventory.js'
 
 /** Each probe starts restic. The next removal names the rest. */
 const damagedMax = 12
-const recordsPerProbeMax = 64
-const missingDataPattern = /blob \S+ not found|not found in (index|repository)/
 
-/** Finds the first records that need data which the index lacks, by halving. */
-export async function listDamagedRecords(
+/** Finds the first records that need data which the index lacks. */
+export function listDamagedRecords(
   repository: ResticRepository,
-  { records, runs }: Inventory,
+  { records, runs }: Pick<Inventory, 'records' | 'runs'>,
 ): Promise<StoredRecord[]> {
-  const listSnapshotIds = (some: readonly StoredRecord[]): string[] => {
-    const needed = new Set(some.flatMap(listNeededParts))
-    const parts = runs.flatMap(({ contents, marks }) => {
-      const own = contents.filter((part) => needed.has(partIdOf(part)))
-      return own.length > 0 ? [...own, ...marks] : []
-    })
-    return [...some.map(({ snapshotId }) => snapshotId), ...parts.map(({ id }) => id)]
+  return findDamaged(repository, records, damagedMax, (some) => [
+    ...some.map(({ snapshotId }) => snapshotId),
+    ...listSnapshotsOfParts(runs, some.flatMap(listNeededParts)),
+  ])
+}
+
+/** The ids of the snapshots that have these parts, or mark them as whole. */
+export function listSnapshotsOfParts(runs: readonly StoredRun[], partIds: readonly string[]): string[] {
+  const wanted = new Set(partIds)
+  const snapshots = runs.flatMap(({ contents, marks }) => {
+    const own = contents.filter((part) => wanted.has(partIdOf(part)))
+    return own.length > 0 ? [...own, ...marks] : []
+  })
+  return [...new Set(snapshots.map(({ id }) => id))]
+}
+
+/** Finds the first items whose snapshots need data which the index lacks, by halving. */
+export async function findDamaged<Item>(
+  repository: ResticRepository,
+  items: readonly Item[],
+  countMax: number,
+  listSnapshotIds: (some: readonly Item[]) => string[],
+): Promise<Item[]> {
+  const damaged: Item[] = []
+  const hasDamage = async (ids: readonly string[]): Promise<boolean> => {
+    for (let at = 0; at < ids.length; at += idsPerCommandMax)
+      if (await lacksData(repository, ids.slice(at, at + idsPerCommandMax))) return true
+    return false
   }
-  const damaged: StoredRecord[] = []
-  const search = async (some: readonly StoredRecord[]): Promise<void> => {
-    if (some.length === 0 || damaged.length >= damagedMax) return
-    if (some.length <= recordsPerProbeMax && !(await lacksData(repository, listSnapshotIds(some)))) return
+  const search = async (some: readonly Item[]): Promise<void> => {
+    if (damaged.length >= countMax || !(await hasDamage(listSnapshotIds(some)))) return
     if (some.length === 1) return void damaged.push(...some)
     await search(some.slice(0, some.length >> 1))
     await search(some.slice(some.length >> 1))
   }
-  await search(records)
+  await search(items)
   return damaged
-}
-
-/** A repository that does not answer must not make a backup look damaged. */
-async function lacksData(repository: ResticRepository, snapshotIds: readonly string[]): Promise<boolean> {
-  const end = await repository.attempt(['stats', '--json', '--no-lock', '--mode', 'raw-data', ...snapshotIds])
-  if (end.code === 0) return false
-  if (missingDataPattern.test(end.messages)) return true
-  throw repository.explain('find the damaged backups', end)
 }
 
 export function explainDamagedRecords(damaged: readonly StoredRecord[]): Error {

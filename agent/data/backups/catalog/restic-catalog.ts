@@ -1,7 +1,7 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
-import { conflict, internal, kindOf, notFound } from '#base/errors.js'
+import { conflict, errorCodeOf, internal, kindOf, notFound } from '#base/errors.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { RecentMap } from '#base/recent-map.js'
 import { shortId } from '#base/short-id.js'
@@ -41,6 +41,7 @@ import {
   type CheckDeps,
 } from '../repository-checks.js'
 import { idsPerCommandMax } from '../snapshots.js'
+import { listBrokenIncrements } from './broken-increments.js'
 import { explainDamagedRecords, listDamagedRecords } from './damaged-records.js'
 import { listExpiredRecords, listUnneededParts } from './expiry-plan.js'
 import {
@@ -205,7 +206,14 @@ class ResticCatalog implements BackupCatalog {
     keptIds: readonly string[],
     { isFull = false, retention }: { isFull?: boolean; retention?: Retention } = {},
   ): Promise<void> {
-    await checkRepository(this.deps, await this.prepare())
+    try {
+      await checkRepository(this.deps, await this.prepare())
+    } catch (thrown) {
+      if (errorCodeOf(thrown) !== 'repository-damaged' || retention === 'all') throw thrown
+      // The damage matters more to the owner than the reason why it stays.
+      if (!(await this.forgetBrokenIncrements(keptIds).catch(() => false))) throw thrown
+      await checkRepository(this.deps, await this.prepare())
+    }
     if (retention === 'all') return
     await this.write(async (repository) => {
       const nowMs = this.deps.clock.nowMs()
@@ -247,6 +255,17 @@ class ResticCatalog implements BackupCatalog {
         const damaged = await listDamagedRecords(repository, await this.readInventory())
         throw damaged.length > 0 ? explainDamagedRecords(damaged) : thrown
       }
+    })
+  }
+
+  /** Returns whether there were any. The backups of a twin swarm stay. */
+  private forgetBrokenIncrements(keptIds: readonly string[]): Promise<boolean> {
+    return this.write(async (repository) => {
+      const inventory = await this.readInventory()
+      const ofTwins = inventory.records.filter((record) => isOfTwin(record, this.place.recoveredAtMs))
+      const ids = await listBrokenIncrements(repository, inventory, [...keptIds, ...ofTwins.map(({ id }) => id)])
+      await forgetSnapshots(repository, ids)
+      return ids.length > 0
     })
   }
 
