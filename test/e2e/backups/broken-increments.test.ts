@@ -113,6 +113,7 @@ describe('increments in a repository with faults', function () {
     const next = await backUp('table', false)
     await assert.rejects(catalog.checkAndExpire([]), /is damaged/)
     assert.deepEqual(await listIds(), [night.id, next.id])
+    await assert.rejects(catalog.eraseParts([]), new RegExp(`rm shop ${night.id.slice(0, 12)}"`))
     renameSync(join(host.top, 'share/pack'), night.dataPack)
     await catalog.checkAndExpire([])
     await saved.restore(night.snapshotId)
