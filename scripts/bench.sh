@@ -36,7 +36,7 @@
 #   npm run bench -- backup                             the pause for a backup on xfs, btrfs and ext4
 #   npm run bench -- database-copies file-copies --peer restic --peer 0.6.0    pauses, CPU and bytes of all copies, with 2 GB of memory and 125 MB/s
 #   npm run bench -- database-copies --gigabytes 1,5 --without deploy,standby:5    other sizes (or --files), without a part or peer, at all sizes or one.
-#                                                       The parts are snapshots, deploy, restart, backups, standby and restore
+#                                                       The parts are snapshots, deploy, restart, backups, incremental, restore, and standby or else failover
 #   npm run bench -- empty-stacks --peer 0.6.0          the CPU of backup now for 40 stacks without data
 #   npm run bench -- tracker-cost                       what the tracking of changes costs PostgreSQL's rate
 #   npm run bench -- fork --without xfs,btrfs           a fork of PostgreSQL beside cp -a and a start

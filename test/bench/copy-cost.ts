@@ -70,7 +70,7 @@ export async function benchCopyCost(context: BenchContext, daemon: string): Prom
     const about = { bench: 'copy-cost', subject: `PostgreSQL with ${steps * 15} MB` }
     return [
       { ...about, figure: 'transactions between copies', unit: '1/s', skep: rounded(usual) },
-      { ...about, figure: 'cost of the copies (goal: 10%)', unit: '%', skep: rounded(100 * share) },
+      { ...about, figure: 'cost of the copies (goal: 5%)', unit: '%', skep: rounded(100 * share) },
       { ...about, figure: 'period after the fifth copy', unit: 'ms', skep: periodsMs.at(-1) ?? Number.NaN },
       { ...about, figure: 'longest freeze', unit: 'ms', skep: rounded(Math.max(...freezesMs)) },
     ]

@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { incrementalEveryMs } from '#model/backups/stack-backup-record.js'
 import type { MomentListJson } from '#model/backups/stack-moment.js'
@@ -8,12 +8,19 @@ import { timed } from '../move.js'
 import type { Shop } from './shop.js'
 import type { Turn } from './turn.js'
 
+/** Code 3 says that a file has vanished meanwhile. */
+const resticBackup = 'backup -q "$1" || [ $? = 3 ]'
+
+async function setUpBackups(shop: Shop, resticSteps: readonly string[]): Promise<void> {
+  for (const words of resticSteps) await runRestic(shop, words)
+  await shop.small.setUpBackups()
+  await shop.deploy({ hasBackups: true })
+}
+
 /** A first backup, and one after a change of 1%. Each begins with an empty page cache, and the load goes on. */
 export async function measureBackups(turn: Turn, { hasRestic }: { hasRestic: boolean }): Promise<void> {
   const { shop } = turn
-  await shop.small.setUpBackups()
-  if (hasRestic) await runRestic(shop, 'init')
-  await shop.deploy({ hasBackups: true })
+  await setUpBackups(shop, hasRestic ? ['init'] : [])
   for (const [index, what] of ['first backup', 'nightly backup'].entries()) {
     if (index > 0) await turn.client.changeOnePercent()
     const isDone = await measureSkep(turn, what)
@@ -31,14 +38,21 @@ export async function measureIncremental(turn: Turn, { hasRestic }: { hasRestic:
   const measureMb = async (folder: string): Promise<number> =>
     Number(await small.runScript('du -sb "$1" | cut -f1', folder)) / 1e6
   const countSnapshots = (): number => readdirSync(join(repository, 'snapshots')).length
+  if (!existsSync(repository)) await setUpBackups(turn.shop, hasRestic ? ['init', resticBackup] : [])
   await small.skep('backup', 'now', 'shop')
-  if (hasRestic) await runRestic(turn.shop, 'backup -q "$1" || [ $? = 3 ]')
+  const momentMs = Math.max(...(await listBackups(turn.shop)).map(({ Time }) => Date.parse(Time)))
   const [beforeMs, beforeMb, count] = [await small.waitForRest(), await measureMb(repository), countSnapshots()]
+  // Both programs begin at the same moment, and then get the same changes.
+  const ofRestic = hasRestic && runRestic(turn.shop, resticBackup)
   // The increment and its record.
   const isSaved = (): boolean => countSnapshots() >= count + 2
-  await turn.watchOnce(what, () => eventually(what, isSaved, { timeoutMs: 2 * incrementalEveryMs, everyMs: 1_000 }))
-  turn.add(`${what}, CPU`, 'ms', (await small.waitForRest()) - beforeMs)
-  turn.add(`${what}, stored`, 'MB', (await measureMb(repository)) - beforeMb)
+  const awaitSaved = async (): Promise<void> => {
+    await eventually(what, isSaved, { timeoutMs: 2 * incrementalEveryMs, everyMs: 1_000 })
+    turn.add('greatest age of the newest backup', 'ms', Date.now() - momentMs)
+    turn.add(`${what}, CPU`, 'ms', (await small.waitForRest()) - beforeMs)
+    turn.add(`${what}, stored`, 'MB', (await measureMb(repository)) - beforeMb)
+  }
+  await Promise.all([ofRestic, turn.watchOnce(what, awaitSaved)])
   if (!hasRestic) return
   const resticMb = await measureMb('restic')
   await measureRestic(turn.of('restic'), what)
@@ -63,8 +77,7 @@ async function measureRestic(turn: Turn, what: string): Promise<void> {
   const { shop } = turn
   await shop.small.emptyCache()
   const beforeMs = shop.small.limits.cpuMs('others')
-  // Code 3 says that a file has vanished meanwhile.
-  const { timeMs, pauseMs } = await turn.watch(what, () => runRestic(shop, 'backup -q "$1" || [ $? = 3 ]'))
+  const { timeMs, pauseMs } = await turn.watch(what, () => runRestic(shop, resticBackup))
   turn.add(`${what}, pause`, 'ms', pauseMs)
   turn.add(`${what}, time`, 'ms', timeMs)
   turn.add(`${what}, CPU`, 'ms', shop.small.limits.cpuMs('others') - beforeMs)
@@ -92,8 +105,12 @@ function runRestic(shop: Shop, words: string): Promise<string> {
 }
 
 /** skep backs up a new stack by itself after some time. */
-async function checkBackupCount({ small }: Shop, expected: number): Promise<void> {
-  const { Moments } = await small.host.getJson<MomentListJson>('/skep/v1/stacks/shop/moments')
-  const count = Moments.filter(({ Kind, Incremental }) => Kind === 'backup' && !Incremental).length
+async function checkBackupCount(shop: Shop, expected: number): Promise<void> {
+  const count = (await listBackups(shop)).filter(({ Incremental }) => !Incremental).length
   if (count > expected) throw new Error('a backup that the bench has not asked for has spoiled its figures')
+}
+
+async function listBackups({ small }: Shop): Promise<MomentListJson['Moments']> {
+  const { Moments } = await small.host.getJson<MomentListJson>('/skep/v1/stacks/shop/moments')
+  return Moments.filter(({ Kind }) => Kind === 'backup')
 }

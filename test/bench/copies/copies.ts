@@ -2,6 +2,7 @@ import { formatValue } from '../page/markdown.js'
 import type { BenchContext } from '../bench.js'
 import type { Figure } from '../report.js'
 import { measureBackups, measureIncremental, measureRestore } from './backups.js'
+import { measureFailover } from './failover.js'
 import { Results } from './results.js'
 import { Shop, ShopData } from './shop.js'
 import type { Release } from './small-host.js'
@@ -9,7 +10,7 @@ import { measureDeployments, measureRestart, measureSnapshots, measureStandby } 
 import { Turn } from './turn.js'
 import type { Workload } from './workload.js'
 
-const parts = ['snapshots', 'deploy', 'restart', 'backups', 'incremental', 'standby', 'restore']
+const parts = ['snapshots', 'deploy', 'restart', 'backups', 'incremental', 'failover', 'standby', 'restore']
 
 export interface CopiesOptions {
   /** skep comes first. */
@@ -64,8 +65,9 @@ async function runParts(turn: Turn, wanted: readonly string[], hasRestic: boolea
   await run('deploy', () => measureDeployments(turn, 'deployment, silence'))
   await run('restart', () => measureRestart(turn))
   await run('backups', () => measureBackups(turn, { hasRestic }))
-  if (wanted.includes('backups') && turn.system === 'skep')
-    await run('incremental', () => measureIncremental(turn, { hasRestic }))
+  if (turn.system === 'skep') await run('incremental', () => measureIncremental(turn, { hasRestic }))
   await run('standby', () => measureStandby(turn))
+  // The part before fixes the period.
+  if (turn.system === 'skep' && !wanted.includes('standby')) await run('failover', () => measureFailover(turn))
   if (wanted.includes('backups')) await run('restore', () => measureRestore(turn, { hasRestic }))
 }

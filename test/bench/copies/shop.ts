@@ -55,11 +55,12 @@ interface Settings {
   version: number
   hasSnapshots: boolean
   hasBackups: boolean
+  hasFailover: boolean
 }
 
 /** A stack on a small host: the service `store` with the data, and a site. It takes no copy unless it is asked to. */
 export class Shop implements AsyncDisposable {
-  private readonly settings: Settings = { version: 1, hasSnapshots: false, hasBackups: false }
+  private readonly settings: Settings = { version: 1, hasSnapshots: false, hasBackups: false, hasFailover: false }
 
   private constructor(
     readonly small: SmallHost,
@@ -127,10 +128,11 @@ export class Shop implements AsyncDisposable {
 
   /** A health check would add to the daemon's CPU time. */
   private formatComposeFile(): string {
-    const { version, hasSnapshots, hasBackups } = this.settings
+    const { version, hasSnapshots, hasBackups, hasFailover } = this.settings
     const { port, isSharedWithSite } = this.workload
     return `x-snapshot: ${hasSnapshots ? '{hourly: "off"}' : '"off"'}
 x-backup: ${hasBackups ? '{test: "off"}' : '"off"'}
+${hasFailover ? 'x-failover: true' : ''}
 services:
   store:
     image: store

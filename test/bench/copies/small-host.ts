@@ -76,6 +76,7 @@ export class SmallHost implements AsyncDisposable {
 
   /** It has no limits. */
   async addSecondHost(): Promise<void> {
+    if (this.lab.host(2).running) return
     await this.lab.host(2).startDaemon(daemonFlags)
     await joinSwarm(this.lab.host(2), this.host)
   }

@@ -15,6 +15,7 @@ export interface Goal {
 }
 
 const inMs = { format: (value: number): string => formatValue(value, 'ms') }
+const inPercent = { format: (value: number): string => formatValue(value, '%') }
 const asFactor = { format: (value: number): string => `${formatNumber(value)}×` }
 
 const find = (rows: readonly Comparison[], figure: string): Comparison | undefined =>
@@ -56,6 +57,13 @@ const besideRestic = (figure: string, most: number): Goal => ({
   },
 })
 
+const limitOf = (figure: string, most: number, shown: Pick<Goal, 'format'>): Goal => ({
+  title: figure,
+  most,
+  ...shown,
+  compute: (own) => find(own, figure)?.skep,
+})
+
 export const goalsOfData: readonly Goal[] = [
   { title: 'median pause, of the worst kind of copy', most: 100, ...inMs, compute: findWorstMedianPause },
   { title: 'longest pause of any copy', most: 500, ...inMs, compute: (own) => largestOf(listValues(own, /pause$/)) },
@@ -73,6 +81,9 @@ export const goalsOfData: readonly Goal[] = [
   besideRestic('nightly backup, time', 2),
   besideRestic('backup after five minutes, CPU', 0.2),
   besideRestic('backup after five minutes, stored', 0.2),
+  limitOf('greatest age of the newest backup', 5 * 60_000, inMs),
+  limitOf('with x-failover, greatest loss by a power cut', 10_000, inMs),
+  limitOf('with x-failover, frozen share of the time', 5, inPercent),
 ]
 
 export const goalsOfHost: readonly Goal[] = [
@@ -88,7 +99,7 @@ export const goalsOfHost: readonly Goal[] = [
   {
     title: "the tracker's cost to PostgreSQL's rate",
     most: 2,
-    format: (value) => formatValue(value, '%'),
+    ...inPercent,
     compute: (own) => find(own, 'cost of the tracker')?.skep,
   },
 ]

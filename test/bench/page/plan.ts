@@ -43,7 +43,7 @@ export const plan: readonly PlannedBench[] = [
   },
   { name: 'power-cut', args: ['--scale', '0.67'], seconds: 240 },
   { name: 'copy-cost', args: [], seconds: 300 },
-  { name: 'database-copies', args: ['--peer', 'restic', '--without', onlyWhenSmall(10)], seconds: 800 },
+  { name: 'database-copies', args: ['--peer', 'restic', '--without', onlyWhenSmall(10)], seconds: 1_800 },
   { name: 'file-copies', args: ['--peer', 'restic', '--without', onlyWhenSmall(300_000)], seconds: 400 },
   { name: 'empty-stacks', args: ['--peer', '0.6.0'], seconds: 180 },
   { name: 'tracker-cost', args: [], seconds: 120 },
