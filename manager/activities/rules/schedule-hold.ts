@@ -2,12 +2,14 @@ import type { ScheduleState } from '#model/data/backup-record.js'
 import type { BackupStatus } from '#model/data/backup-status.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
-/* A swarm that was restored from a backup runs nothing on a schedule until it is told to: the old swarm may still live. */
+/*
+ * A restored swarm runs no schedule and deletes no backup until it is told to, because the old swarm may still live. Only
+ * the backups of a recovered one go on: see `holdsBackup`.
+ */
 
-export const scheduleHoldText = 'this swarm was restored from a backup, and makes no scheduled backups'
+export const scheduleHoldText = 'this swarm was restored from a backup, and its schedules are paused'
 export const scheduleHoldRemedy = 'once the old swarm is off for good, run "skep swarm resume"'
 
-/** Whether no schedule may run. */
 export function holdsSchedules(tx: ReadTx): boolean {
   return tx.list('cluster')[0]?.scheduleHold?.isHeld === true
 }
@@ -18,10 +20,10 @@ export function schedulesResumedAtMs(tx: ReadTx): number {
   return hold && !hold.isHeld ? hold.changedAtMs : 0
 }
 
-/** Begins or ends the hold, unless that is its state already. */
+/** A hold begins anew even if the restored state was saved during an earlier one. */
 export function setScheduleHold(tx: WriteTx, isHeld: boolean, nowMs: number): void {
   const [cluster] = tx.list('cluster')
-  if (cluster && holdsSchedules(tx) !== isHeld)
+  if (cluster && (isHeld || holdsSchedules(tx)))
     tx.update('cluster', { ...cluster, scheduleHold: { isHeld, changedAtMs: nowMs } })
 }
 

@@ -18,7 +18,7 @@ export function holdFaults(tx: ReadTx, nowMs: number): Fault[] {
       name: record.id === wholeSwarm ? 'the swarm' : `stack ${record.id}`,
       status: stackBackupStatusOf(tx, record, nowMs),
     }))
-    .filter(({ status }) => status.OverdueSince !== undefined)
+    .filter(({ status }) => status.State === 'held' && status.OverdueSince !== undefined)
     .sort((a, b) => a.name.localeCompare(b.name))
   if (!first) return [warning]
   const rest = others.length > 0 ? ` The backups of ${listSome(others.map(({ name }) => name))} are late too.` : ''

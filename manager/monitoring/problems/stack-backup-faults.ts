@@ -1,13 +1,19 @@
 import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
-import { newestBackupOf, wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
+import {
+  newestBackupOf,
+  wholeSwarm,
+  type IncrementalDelay,
+  type StackBackupRecord,
+} from '#model/backups/stack-backup-record.js'
 import { damageRemedy, describeLateBackup, type BackupStatus } from '#model/data/backup-status.js'
 import { serverOf } from '#model/data/repository-server.js'
 import { isDeadHost } from '#model/hosts/outages.js'
 import { nodeSubject, stackSubject, swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
 import { nodeName } from '#model/node.js'
-import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
+import { holdsSchedules, scheduleHoldRemedy } from '../../activities/rules/schedule-hold.js'
+import { holdsBackup } from '../../stack-copies/rules/backup-hold.js'
 import { stackBackupStatusOf } from '../../stack-copies/rules/backup-summary.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -41,26 +47,57 @@ export function stackBackupFaults(tx: ReadTx, nowMs: number): Fault[] {
   ]
 }
 
+const delayTexts: Record<IncrementalDelay, { cause: string; remedy: string }> = {
+  turns: {
+    cause: 'So many stacks keep changing that they take turns.',
+    remedy: 'Give "x-backup: off" to the stacks whose data needs no backup.',
+  },
+  check: {
+    cause: 'They wait for the check of the repository, or for a removal of backups.',
+    remedy: 'If this happens every night, use a faster repository.',
+  },
+  unwatched: {
+    cause: 'Its data has to be read whole each time, because the kernel does not report its changes.',
+    remedy: 'Keep the data on ext4, under a skepd that runs as root.',
+  },
+  slow: {
+    cause: 'The repository takes the changes too slowly.',
+    remedy: 'Check the connection to it, or use a faster one.',
+  },
+}
+
+const hasFailedOften = ({ incrementalFailure }: StackBackupRecord): boolean =>
+  (incrementalFailure?.count ?? 0) >= incrementalFailuresMin
+
 /** They mostly have the repository as their common cause, so they are one problem, which a late backup takes over. */
 function incrementalFaults(tx: ReadTx): Fault[] {
   const [shown, ...others] = tx
     .list('stackBackup')
-    .filter(({ incrementalFailure }) => (incrementalFailure?.count ?? 0) >= incrementalFailuresMin)
-    .sort((a, b) => (a.id < b.id ? -1 : 1))
+    .filter((record) => (hasFailedOften(record) || record.incrementalDelay) && !holdsBackup(tx, record.id))
+    .sort((a, b) => Number(hasFailedOften(b)) - Number(hasFailedOften(a)) || (a.id < b.id ? -1 : 1))
   const newest = newestBackupOf(shown)
-  if (!shown || !newest || holdsSchedules(tx)) return []
+  if (!shown || !newest) return []
   const since = describeTime(newest.wholeAtMs || newest.timeMs)
   const rest = others.length > 0 ? ` Those of ${listSome(others.map(({ id }) => id))} are late too.` : ''
+  const { cause, remedy } = explainIncrementals(tx, shown)
   return [
     {
       code: 'backup-late',
       subject: swarmSubject,
       level: 'problem',
-      message: `The changes of stack ${shown.id} since ${since} are in no backup. ${asSentence(shown.incrementalFailure?.error ?? '')}${rest}`,
-      remedy: adviseBackup('failed', swarmSubject),
+      message: `The changes of stack ${shown.id} since ${since} are in no backup. ${cause}${rest}`,
+      remedy,
       nodeId: findDeadHostId(tx, [shown, ...others]),
     },
   ]
+}
+
+function explainIncrementals(tx: ReadTx, record: StackBackupRecord): { cause: string; remedy: string } {
+  const { incrementalDelay: delay, incrementalFailure: failure } = record
+  if (!delay || hasFailedOften(record))
+    return { cause: asSentence(failure?.error ?? ''), remedy: adviseBackup('failed', swarmSubject) }
+  if (delay !== 'turns' || !holdsSchedules(tx)) return delayTexts[delay]
+  return { cause: 'A recovered swarm removes no backups, and so makes fewer.', remedy: asSentence(scheduleHoldRemedy) }
 }
 
 function adviseBackup(state: BackupStatus['State'], subject: Fault['subject']): string {

@@ -3,11 +3,12 @@ import { newestBackupOf, wholeSwarm, type StackBackupRecord } from '#model/backu
 import { backupStatusOf, describeLateBackup, type BackupStatus } from '#model/data/backup-status.js'
 import type { Service } from '#model/service.js'
 import { encodeCopySummary, summarizeCopy } from '#model/stacks/copy-summary.js'
+import { holdsBackup } from './backup-hold.js'
 import { listMissingBackups, namesOfMissing } from './missing-backups.js'
 import { findBackupPlace } from './place.js'
 import { backupPolicyOf } from './policy.js'
 import { findRunningRestore } from './restores.js'
-import { holdsSchedules, toHeldStatus, withoutHeldTime } from '../../activities/rules/schedule-hold.js'
+import { toHeldStatus, withoutHeldTime } from '../../activities/rules/schedule-hold.js'
 import { sealOf } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -16,7 +17,7 @@ export function stackBackupStatusOf(tx: ReadTx, record: StackBackupRecord, nowMs
   // A partial backup must not make a stack look freshly saved.
   const whole = last && last.wholeAtMs !== 0 ? { ...last, timeMs: last.wholeAtMs ?? last.timeMs } : undefined
   const status = backupStatusOf(withoutHeldTime(tx, schedule), whole, nowMs)
-  return holdsSchedules(tx) ? toHeldStatus(status) : status
+  return holdsBackup(tx, record.id) ? toHeldStatus(status) : status
 }
 
 /** Undefined until `skep backup setup` has run. */

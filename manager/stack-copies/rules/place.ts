@@ -5,6 +5,7 @@ import { withoutIncremental } from '#model/backups/stack-backup-record.js'
 import type { BackupRecord, LastBackup } from '#model/data/backup-record.js'
 import { applySettings } from '#model/data/backup-schedule.js'
 import type { SecretId } from '#model/ids.js'
+import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
 import { listRecordedBackups, withBackup } from '../../data/rules/recorded-backups.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { updateRemovals } from './backup-removals.js'
@@ -15,12 +16,14 @@ export function findBackupPlace(tx: ReadTx): BackupPlace | undefined {
   const secret = cluster?.backups && tx.byName('secret', placeSecretName)
   if (!cluster?.backups || !secret) return undefined
   const { repository, key } = cluster.backups
+  const wentBackToMs = holdsSchedules(tx) ? cluster.recovery?.untilMs : undefined
   return {
     clusterId: cluster.id,
     repository,
     key,
     credentials: Buffer.from(secret.spec.data).toString(),
     recoveredAtMs: cluster.recovery?.startedAtMs ?? 0,
+    ...(wentBackToMs !== undefined && { wentBackToMs }),
   }
 }
 

@@ -40,9 +40,10 @@ export class EarlyRuns {
 }
 
 function findNeed(
-  { stack, included, fingerprint }: Survey,
+  { stack, included, fingerprint, recoveredAtMs }: Survey,
   { last }: StackBackupRecord,
 ): { cause: string; delayMs: number } | undefined {
+  if (last && last.timeMs < recoveredAtMs) return { cause: 'recovery', delayMs: 0 }
   const unsaved = included.filter((one) => !findSavedGroup(last, one) && !findSkipReason(last, one))
   // Data that cannot be saved must not be frozen again after each deployment.
   const version = unsaved.length > 0 && stack !== wholeSwarm ? '' : fingerprint

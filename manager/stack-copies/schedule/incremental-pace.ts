@@ -34,6 +34,8 @@ export class IncrementalPace {
   /** No stack's run begins before this time. */
   resumesAtMs = -Infinity
   private readonly dueMs = new Map<string, number>()
+  /** The stacks whose last run has read data whole that the kernel does not watch. */
+  readonly unwatched = new Set<string>()
 
   /** A new leader goes by the time of the newest backup. Infinity without one. */
   findDueMs(record: StackBackupRecord, nowMs: number, wallNowMs: number): number {
@@ -49,6 +51,7 @@ export class IncrementalPace {
     // The allowance of one period may be spent at once.
     this.resumesAtMs = Math.max(this.resumesAtMs, end.endedMs - incrementalEveryMs) + costMs
     this.dueMs.set(stack, findNextMs(end))
+    this.unwatched[end.unwatchedPauseMs === undefined ? 'delete' : 'add'](stack)
   }
 
   /** Call it after any other backup of the stack, with the record as it was before. */
@@ -62,6 +65,7 @@ export class IncrementalPace {
 
   forget(stack: string): void {
     this.dueMs.delete(stack)
+    this.unwatched.delete(stack)
   }
 }
 

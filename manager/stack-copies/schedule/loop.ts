@@ -1,5 +1,11 @@
 import type { BackupPlace } from '#model/backups/backup-place.js'
-import { isRequested, wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
+import { incrementalKeptForMs } from '#model/backups/retention.js'
+import {
+  isRequested,
+  wholeSwarm,
+  type IncrementalDelay,
+  type StackBackupRecord,
+} from '#model/backups/stack-backup-record.js'
 import { nextRunMs, nextTimeMs, overdueAtMs } from '#model/data/backup-schedule.js'
 import { canAnswer } from '#model/questions/question.js'
 import { deepEqual } from '#model/schema/equality.js'
@@ -8,9 +14,11 @@ import { isBeingRestored } from '../../stacks/rules/operations/activities.js'
 import { nameActivity } from '../../stacks/rules/operations/activity-text.js'
 import { backupWaitMaxMs } from '../../stacks/rules/operations/table.js'
 import { EarlyRuns } from './early-runs.js'
+import { IncrementalDelays } from './incremental-delays.js'
 import { IncrementalPace } from './incremental-pace.js'
 import { lookEveryMs, LooseWatch } from './loose-watch.js'
 import { takesIncrements } from './orders.js'
+import { recordDelay } from './outcomes.js'
 import { stepOf, type StackBackupDeps } from './run.js'
 import { Runner, type BackupJob, type StackJob } from './runner.js'
 import { findBackupBlocker, surveyStack, type Survey } from './survey.js'
@@ -21,10 +29,12 @@ import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import type { ReadTx, TableName } from '../../store/store.js'
 import { listRemovals } from '../rules/backup-removals.js'
+import { holdsBackup } from '../rules/backup-hold.js'
 import { findBackupWaiter } from '../rules/backup-instead.js'
 import { findBackupPlace } from '../rules/place.js'
 import { groupSavedServices } from '../rules/policy.js'
 import { nextRecord, putRecord } from '../rules/records.js'
+import { findRecovery } from '../rules/recovery.js'
 
 /** Changes of the store are collected for this long. */
 const tickMs = 2_000
@@ -58,6 +68,7 @@ class StackBackupLoop implements LoopHandler {
   private readonly backups: Jobs<BackupJob>
   private readonly incrementals: Jobs<StackJob>
   private readonly pace = new IncrementalPace()
+  private readonly delays = new IncrementalDelays()
   private readonly checks: Jobs<BackupPlace>
   private readonly removals: Jobs<BackupPlace>
   /** Since when each stack that is due has waited, on the monotonic clock. */
@@ -89,11 +100,8 @@ class StackBackupLoop implements LoopHandler {
       ...common,
       run: async (job, signal) => {
         const end = await this.runner.backUpChanges(job, signal)
-        this.pace.noteRun(
-          job.record.id,
-          end,
-          deps.store.view().get('stackBackup', wholeSwarm)?.checkError === undefined,
-        )
+        this.pace.noteRun(job.record.id, end, doIncrementalsExpire(deps.store.view(), deps.clock.nowMs()))
+        if (!end.isOvertaken) this.delays.noteRun(job.record.id, end)
       },
     })
     this.looseWatch = new LooseWatch(deps)
@@ -147,12 +155,14 @@ class StackBackupLoop implements LoopHandler {
     const surveys = [...stacks, wholeSwarm].flatMap((one) => surveyStack(view, one, services.get(one) ?? []) ?? [])
     await this.writeRecords(view, surveys)
     this.startDueWork(store.view(), surveys)
+    await this.recordDelays(store.view(), surveys)
   }
 
   private watchNodes(): void {
     if (this.loop.hasTimer('nodes') || !findBackupPlace(this.deps.store.view())) return
     this.loop.wakeAfter('nodes', lookEveryMs)
-    if (!this.backups.has(wholeSwarm) && !holdsSchedules(this.deps.store.view())) this.looks.start('nodes', undefined)
+    if (!this.backups.has(wholeSwarm) && !holdsBackup(this.deps.store.view(), wholeSwarm))
+      this.looks.start('nodes', undefined)
   }
 
   private lookAgain(): void {
@@ -169,6 +179,7 @@ class StackBackupLoop implements LoopHandler {
       this.incrementals.cancel(id)
       this.earlyRuns.forget(id)
       this.pace.forget(id)
+      this.delays.forget(id)
     }
     await batch(store, ended, (tx, { id }) => tx.remove('stackBackup', id))
     const changed = surveys.filter(
@@ -203,7 +214,7 @@ class StackBackupLoop implements LoopHandler {
   /** The stack that is most overdue comes first. */
   private startIncrementals(view: ReadTx, place: BackupPlace, surveys: readonly Survey[]): void {
     const { clock } = this.deps
-    if (holdsSchedules(view) || !takesIncrements(view) || this.findTurnHolder()) return
+    if (!takesIncrements(view) || this.findTurnHolder()) return
     // With many stacks, one would always be running.
     if (this.backups.running().length === 0 && (isRemovalDue(view) || this.isCheckDue(view, 0))) return
     const nowMs = clock.monotonicMs()
@@ -211,8 +222,7 @@ class StackBackupLoop implements LoopHandler {
     const due = surveys.flatMap((survey) => {
       const { stack } = survey
       const record = view.get('stackBackup', stack)
-      const isBusy = this.backups.has(stack) || this.incrementals.has(stack) || this.waitsSinceMs.has(stack)
-      if (!record || stack === wholeSwarm || isBusy) return []
+      if (!record || !this.awaitsIncremental(view, record) || this.incrementals.has(stack)) return []
       const lateMs = nowMs - this.pace.findDueMs(record, nowMs, clock.nowMs())
       if (!this.hasPassed(-lateMs) || findBackupWaiter(view, stack)) return []
       if (!findBackupBlocker(view, survey, lateMs)) return { place, survey, record, lateMs }
@@ -222,6 +232,40 @@ class StackBackupLoop implements LoopHandler {
     const free = stacksAtOnce - this.incrementals.running().length
     for (const job of due.sort((a, b) => b.lateMs - a.lateMs).slice(0, free))
       this.incrementals.start(job.record.id, job)
+  }
+
+  /** False while another backup of the stack is due or runs. */
+  private awaitsIncremental(view: ReadTx, { id, last }: StackBackupRecord): boolean {
+    if (id === wholeSwarm || !last || holdsBackup(view, id)) return false
+    return !this.backups.has(id) && !this.waitsSinceMs.has(id)
+  }
+
+  /** Failures, and the operations that hold a backup up, are reported by themselves. */
+  private async recordDelays(view: ReadTx, surveys: readonly Survey[]): Promise<void> {
+    const [atMs, isTaken] = [this.deps.clock.monotonicMs(), takesIncrements(view)]
+    const findDelay = (survey: Survey, record: StackBackupRecord): IncrementalDelay | undefined => {
+      const { id, incrementalDelay: recorded } = record
+      const isExpected = isTaken && !record.incrementalFailure
+      if (!isExpected || !this.awaitsIncremental(view, record) || findBackupBlocker(view, survey, 0)) {
+        this.delays.forget(id)
+        return isExpected ? recorded : undefined
+      }
+      const { delay, lateInMs } = this.delays.findDelay(id, { atMs, cause: this.findDelayCause(id), recorded })
+      this.hasPassed(lateInMs)
+      return delay
+    }
+    const changes = surveys.flatMap((survey) => {
+      const record = view.get('stackBackup', survey.stack)
+      const delay = record && findDelay(survey, record)
+      return delay === record?.incrementalDelay ? [] : { stack: survey.stack, delay }
+    })
+    await batch(this.deps.store, changes, (tx, { stack, delay }) => recordDelay(tx, stack, delay))
+  }
+
+  private findDelayCause(stack: string): IncrementalDelay {
+    if (this.findTurnHolder()) return 'check'
+    if (this.pace.unwatched.has(stack)) return 'unwatched'
+    return this.incrementals.has(stack) ? 'slow' : 'turns'
   }
 
   /** A running backup may refer to the data that goes. */
@@ -241,7 +285,7 @@ class StackBackupLoop implements LoopHandler {
   private isDue(view: ReadTx, survey: Survey, record: StackBackupRecord): boolean {
     const { clock } = this.deps
     const { id, schedule } = record
-    const isHeld = holdsSchedules(view)
+    const isHeld = holdsBackup(view, id)
     if (!schedule.isOverdue) this.wakeWithin(overdueAtMs(schedule) - clock.nowMs())
     if (this.backups.has(id)) return false
     if (isRequested(record) || isHeld) return isRequested(record)
@@ -308,6 +352,12 @@ class StackBackupLoop implements LoopHandler {
 }
 
 const isRemovalDue = (view: ReadTx): boolean => listRemovals(view).some(({ error }) => error === '') && mayDelete(view)
+
+/** A recovered swarm deletes nothing until it is resumed. That matters once its first ones would have expired. */
+function doIncrementalsExpire(view: ReadTx, nowMs: number): boolean {
+  if (holdsSchedules(view)) return nowMs < (findRecovery(view)?.startedAtMs ?? 0) + incrementalKeptForMs
+  return view.get('stackBackup', wholeSwarm)?.checkError === undefined
+}
 
 /** The removal of backups locks the repository, which would hold up a restore. */
 function mayDelete(view: ReadTx): boolean {

@@ -1,7 +1,7 @@
 import { errorCodeOf, messageOf } from '#base/errors.js'
 import type { CatalogListing } from '#model/backups/backup-catalog.js'
 import { placeSecretName } from '#model/backups/backup-place.js'
-import { wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
+import { wholeSwarm, type IncrementalDelay, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
 import { repositoryFaults, type ScheduleState } from '#model/data/backup-record.js'
 import { afterRun } from '#model/data/backup-schedule.js'
 import type { RunOutcome } from './run.js'
@@ -54,6 +54,13 @@ export function recordIncremental(tx: WriteTx, stack: string, { made, failures, 
   const changes = { ...(made && { incremental: made }), ...(count > 0 && { incrementalFailure: { count, error } }) }
   if (made || earlier || count > 0) tx.update('stackBackup', { ...record, ...changes })
   return count
+}
+
+export function recordDelay(tx: WriteTx, stack: string, incrementalDelay: IncrementalDelay | undefined): void {
+  const present = tx.get('stackBackup', stack)
+  if (!present) return
+  const { incrementalDelay: _former, ...record } = present
+  tx.update('stackBackup', { ...record, ...(incrementalDelay && { incrementalDelay }) })
 }
 
 /** Remembers the last backup of another swarm with this one's id, for the problem that says so. */

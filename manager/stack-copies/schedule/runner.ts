@@ -169,7 +169,7 @@ export class Runner {
       catalog: deps.openCatalog(place, signal),
       startedMs: deps.clock.nowMs(),
       isScheduled: !wantsAll,
-      renews: wantsAll ? 'all' : isOutdated ? 'usual' : 'none',
+      renews: wantsAll || (last && last.timeMs < survey.recoveredAtMs) ? 'all' : isOutdated ? 'usual' : 'none',
       report: (progress) => {
         const atMs = deps.clock.monotonicMs()
         if (progress.step === shown.step && atMs < shown.atMs + progressEveryMs) return

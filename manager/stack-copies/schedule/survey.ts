@@ -7,6 +7,7 @@ import { findBlocker, type Blocker } from '../../stacks/rules/operations/turns.j
 import type { ReadTx } from '../../store/store.js'
 import { findBackupWaiter, listWaitersServices } from '../rules/backup-instead.js'
 import { backupPolicyOf, listSavedServices } from '../rules/policy.js'
+import { findRecovery } from '../rules/recovery.js'
 import { listStackData, type StackData } from '../rules/stack-data.js'
 import { savedSpecOf } from '../rules/stack-objects.js'
 
@@ -17,6 +18,8 @@ export interface Survey extends StackData {
   schedule: string
   /** It changes with the code and settings, and is the same on every manager. */
   fingerprint: string
+  /** When the swarm was recovered, or 0. Its data may differ from that of the backups before. */
+  recoveredAtMs: number
 }
 
 /** Undefined for a stack that has no backups. */
@@ -31,7 +34,8 @@ export function surveyStack(tx: ReadTx, stack: string, present = listSavedServic
     return [service.id, digestSpec(spec), routeSecrets.map((name) => tx.byName('secret', name)?.id)]
   })
   const fingerprint = digest([parts, stack === wholeSwarm && summarizeSwarm(tx)])
-  return { stack, services, schedule, fingerprint, ...listStackData(tx, stack, services) }
+  const recoveredAtMs = findRecovery(tx)?.startedAtMs ?? 0
+  return { stack, services, schedule, fingerprint, recoveredAtMs, ...listStackData(tx, stack, services) }
 }
 
 /** Finds the activity that makes a backup wait or fail. `waitedMs` is the time that the backup has waited so far. */

@@ -4,12 +4,14 @@ import { Semaphore } from '#base/semaphore.js'
 import type { BackupCatalog, DeleteRight, OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import type { PlaceTestJson } from '#model/backups/backup-runs.js'
+import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import { nodeName, type Node } from '#model/node.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { hasOwnPassword } from './own-password.js'
-import { holdsSchedules, scheduleHoldRemedy, scheduleHoldText } from '../../activities/rules/schedule-hold.js'
+import { scheduleHoldRemedy, scheduleHoldText } from '../../activities/rules/schedule-hold.js'
 import type { ReadTx } from '../../store/store.js'
+import { holdsBackup } from '../rules/backup-hold.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { checkOwnPlace, findBackupPlace } from '../rules/place.js'
 import { groupSavedServices } from '../rules/policy.js'
@@ -93,7 +95,7 @@ export async function testPlace(
     keyWarning,
     describeChange(view, place, repositoryId),
     describeSilence(view),
-    holdsSchedules(view) && `${scheduleHoldText}: ${scheduleHoldRemedy}`,
+    holdsBackup(view, wholeSwarm) && `${scheduleHoldText}: ${scheduleHoldRemedy}`,
   ]
   const tested = results.filter(({ fault }) => fault === undefined).map(({ node }) => nodeName(node))
   const former = findBackupPlace(view)?.repository ?? repository

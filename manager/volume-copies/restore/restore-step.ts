@@ -10,7 +10,7 @@ import { listSome } from '#base/list-some.js'
 import { findBackupRecords, listLostGroups, waitsFor, type LostGroup } from './lost-volumes.js'
 import { listUnmarkedData } from './unmarked-data.js'
 import { findRecovery } from '../../stack-copies/rules/recovery.js'
-import { scheduleHoldRemedy, scheduleHoldText, setScheduleHold } from '../../activities/rules/schedule-hold.js'
+import { scheduleHoldRemedy, setScheduleHold } from '../../activities/rules/schedule-hold.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { findFormerRepository } from '../../data/rules/recorded-backups.js'
 import { boundVolumes, ownLocation, VolumeHomes } from '../../data/rules/volume-homes.js'
@@ -41,7 +41,7 @@ export function prepareRestoredSwarm(
     ...describeDirectories(tx),
     ...describeOwnImages(services),
     ...describeShippedPaths(services),
-    `Schedules are paused: ${scheduleHoldText}; ${scheduleHoldRemedy}.`,
+    `Schedules are paused, also those of backups: ${scheduleHoldRemedy}.`,
   ]
 }
 

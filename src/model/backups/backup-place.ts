@@ -26,4 +26,6 @@ export interface BackupPlace extends RepositoryAccess {
   key: string
   /** When the swarm that opens its own place was recovered, or 0. A recovery file lacks it. See `isOfTwin`. */
   recoveredAtMs?: number
+  /** See `Authored`. */
+  wentBackToMs?: number
 }

@@ -1,7 +1,7 @@
 import type { CatalogListing } from './backup-catalog.js'
 import { listLayerSnapshotIds } from './saved-layers.js'
 import { listAllGroups, type SavedImage, type StackBackup, type StackDescription } from './stack-backup.js'
-import { isOfTwin } from './twin-swarms.js'
+import { authorOf, isOfTwin } from './twin-swarms.js'
 
 /** The summary of a stack's backup or of the swarm's state. Repositories store it as JSON, so no field may be renamed. */
 export interface CatalogRecord extends StackBackup {
@@ -56,7 +56,7 @@ export function toStackBackup({
   isIncremental,
   isPartial,
   gaps,
-  recoveredAtMs,
+  ...author
 }: CatalogRecord): StackBackup {
   return {
     id,
@@ -69,7 +69,7 @@ export function toStackBackup({
     ...(isIncremental && { isIncremental }),
     ...(isPartial && { isPartial }),
     ...(gaps && { gaps }),
-    ...(recoveredAtMs !== undefined && { recoveredAtMs }),
+    ...authorOf(author),
   }
 }
 
@@ -85,7 +85,7 @@ export function toListing(
     stacks: sorted.filter(({ kind }) => kind === 'stack').map(toStackBackup),
     swarms: sorted
       .filter(({ kind }) => kind === 'swarm')
-      .map(({ id, timeMs, recoveredAtMs }) => ({ id, timeMs, ...(recoveredAtMs !== undefined && { recoveredAtMs }) })),
+      .map(({ id, timeMs, ...author }) => ({ id, timeMs, ...authorOf(author) })),
     imageIds: [...new Set(imageIds)],
     ...(twinIds.length > 0 && { twinIds }),
   }

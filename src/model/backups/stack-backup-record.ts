@@ -11,6 +11,8 @@ export const wholeSwarm = '.swarm'
 /** How often a stack's changes go to the repository. */
 export const incrementalEveryMs = 5 * 60_000
 
+export type IncrementalDelay = 'turns' | 'check' | 'unwatched' | 'slow'
+
 export const titleOf = (stack: string): string => (stack === wholeSwarm ? 'the swarm' : stack)
 
 /** The repository has the backups of the swarm's state under an empty name. */
@@ -29,6 +31,8 @@ export interface StackBackupRecord {
   incremental?: LastStackBackup
   /** How many incremental backups have failed in a row, and why the last has. */
   incrementalFailure?: { count: number; error: string }
+  /** Why they are much further apart than they should be, although none fails. */
+  incrementalDelay?: IncrementalDelay
   /** Counts the requests of users. A run serves those that came before its start. */
   requested: number
   served: number
@@ -58,7 +62,7 @@ export const newestBackupOf = (record: StackBackupRecord | undefined): LastStack
   record?.incremental ?? record?.last
 
 export function withoutIncremental(record: StackBackupRecord): StackBackupRecord {
-  const { incremental: _backup, incrementalFailure: _failure, ...rest } = record
+  const { incremental: _backup, incrementalFailure: _failure, incrementalDelay: _delay, ...rest } = record
   return rest
 }
 

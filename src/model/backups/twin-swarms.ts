@@ -9,7 +9,15 @@ export interface Authored {
   timeMs: number
   /** When the swarm that has made the backup was recovered. Absent if it never was. */
   recoveredAtMs?: number
+  /** The earlier moment to which that swarm was recovered, until it is resumed. It may exist only to look at old data. */
+  wentBackToMs?: number
 }
+
+/** The fields that tell who has made a backup. */
+export const authorOf = ({ recoveredAtMs, wentBackToMs }: Omit<Authored, 'timeMs'>): Omit<Authored, 'timeMs'> => ({
+  ...(recoveredAtMs ? { recoveredAtMs } : {}),
+  ...(wentBackToMs !== undefined && { wentBackToMs }),
+})
 
 /** Whether a twin of the swarm has made the backup. A swarm inherits all backups from before its recovery. */
 export function isOfTwin({ timeMs, recoveredAtMs = 0 }: Authored, ownRecoveredAtMs: number | undefined): boolean {
@@ -24,12 +32,14 @@ export function describeAuthor({ recoveredAtMs }: Authored): string {
 
 /**
  * The last record of each swarm that has written since the latest recovery, the newest first. Empty unless there are several.
- * Earlier twins do not count, because that recovery has chosen among them. `records` has the oldest first.
+ * Earlier twins do not count, because that recovery has chosen among them, unless its choice has dropped backups and nobody
+ * has confirmed it. `records` has the oldest first.
  */
 export function listRivals<Saved extends Authored>(records: readonly Saved[]): Saved[] {
   const latestMs = records.reduce((ms, { recoveredAtMs = 0 }) => Math.max(ms, recoveredAtMs), 0)
   const lastByAuthor = new Map(records.map((record) => [record.recoveredAtMs ?? 0, record]))
-  const rivals = [...lastByAuthor].flatMap(([ms, last]) => (ms === latestMs || isOfTwin(last, latestMs) ? [last] : []))
+  const sinceMs = lastByAuthor.get(latestMs)?.wentBackToMs ?? latestMs
+  const rivals = [...lastByAuthor].flatMap(([ms, last]) => (ms === latestMs || last.timeMs > sinceMs ? [last] : []))
   return rivals.length > 1 ? rivals.sort((a, b) => b.timeMs - a.timeMs) : []
 }
 
@@ -41,6 +51,6 @@ export function refuseRivals(records: readonly (Authored & { id: string })[]): v
   )
   if (ways.length > 0)
     throw conflict(
-      `two swarms have written to this repository, as when an old host boots again after a recovery. Choose the one that has your data, and repeat the command with its option:\n${ways.join('\n')}`,
+      `two swarms have written to this repository, as after a trial recovery, or when an old host has booted again. Choose the one that has your data, and repeat the command with its option:\n${ways.join('\n')}`,
     )
 }

@@ -6,7 +6,7 @@ import { hasRepositoryFault } from './repository-faults.js'
 
 /** How the scheduled backups of a stack, or of the swarm, fare. */
 export interface BackupStatus {
-  /** `failed` comes before `overdue`. `waiting` is before the first backup, and `held` until a restored swarm resumes. */
+  /** `failed` comes before `overdue`. `waiting` is before the first backup, and `held` in a restored swarm that makes none yet. */
   State: 'held' | 'waiting' | 'ok' | 'failed' | 'overdue'
   Schedule?: string
   Repository?: string

@@ -284,7 +284,7 @@ export const problemCodes = {
     section: 'services',
     check: 'backup',
     meaning:
-      "The scheduled backup of a stack or the swarm has failed or is overdue, or nothing makes the backups that the labels of a service's volume ask for.",
+      "The scheduled backup of a stack or the swarm has failed or is overdue, a stack's changes reach the repository late, or nothing makes the backups that the labels of a service's volume ask for.",
     remedy: 'Fix the cause, then run "skep backup now".',
   },
   'backup-labels-unused': {
@@ -381,7 +381,8 @@ export const problemCodes = {
   'schedules-held': {
     section: 'services',
     check: 'schedules',
-    meaning: 'The scheduled backups of a restored swarm are paused.',
+    meaning:
+      'A restored swarm runs no scheduled jobs, and neither tests nor removes backups. From a swarm file, it also makes none.',
     remedy: 'Once the old swarm is off for good, run "skep swarm resume".',
   },
   'proxy-failed': {

@@ -9201,6 +9201,9 @@ export namespace skep {
             /** StackBackupRecord incrementalFailure. */
             incrementalFailure?: (skep.v1.IncrementalFailure.$Properties|null);
 
+            /** StackBackupRecord incrementalDelay. */
+            incrementalDelay?: (string|null);
+
             /**
              * Creates a new StackBackupRecord instance using the specified properties.
              * @param [properties] Properties to set
@@ -9283,6 +9286,9 @@ export namespace skep {
 
                 /** StackBackupRecord incrementalFailure */
                 incrementalFailure?: (skep.v1.IncrementalFailure.$Properties|null);
+
+                /** StackBackupRecord incrementalDelay */
+                incrementalDelay?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

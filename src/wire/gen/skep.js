@@ -13969,6 +13969,7 @@ export const skep = $root.skep = (() => {
             StackBackupRecord.prototype.loose = null;
             StackBackupRecord.prototype.incremental = null;
             StackBackupRecord.prototype.incrementalFailure = null;
+            StackBackupRecord.prototype.incrementalDelay = null;
 
             let $oneOfFields;
 
@@ -13993,6 +13994,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(StackBackupRecord.prototype, "_isExpiryRefused", {
                 get: $util.oneOfGetter($oneOfFields = ["isExpiryRefused"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StackBackupRecord.prototype, "_incrementalDelay", {
+                get: $util.oneOfGetter($oneOfFields = ["incrementalDelay"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -14041,6 +14048,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.LastStackBackup.encode(message.incremental, writer.uint32(1362).fork(), _depth + 1).ldelim();
                 if (message.incrementalFailure != null)
                     $root.skep.v1.IncrementalFailure.encode(message.incrementalFailure, writer.uint32(1370).fork(), _depth + 1).ldelim();
+                if (message.incrementalDelay != null)
+                    writer.uint32(1378).string(message.incrementalDelay);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14187,6 +14196,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.incrementalFailure = $root.skep.v1.IncrementalFailure.decode(reader, reader.size(), $undefined, _depth + 1, message.incrementalFailure);
+                            continue;
+                        }
+                    case 172: {
+                            if (wireType !== 2)
+                                break;
+                            message.incrementalDelay = reader.stringVerify();
+                            message._incrementalDelay = "incrementalDelay";
                             continue;
                         }
                     }

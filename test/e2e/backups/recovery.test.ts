@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseRecoveryFile } from '#model/backups/recovery-file.js'
+import type { MomentListJson } from '#model/backups/stack-moment.js'
 import { currentRelease } from '#model/release.js'
 import { powerCut } from '../../lab/faults.js'
 import { builtDaemon, type Outcome } from '../../lab/lab-host.js'
@@ -21,6 +22,7 @@ describe('a swarm of two hosts that comes back on a bare one, from its recovery 
   let ssh: SshHosts
   let packageFlag: string
   let outcome: Outcome
+  let lostAtMs: number
   const pathOf = (name: string): string => join(lab.folder, name)
   const recover = (file: string, ...flags: string[]): Promise<Outcome> =>
     lab.outside.run('skep', ['swarm', 'init', '--from', pathOf(file), packageFlag, ...flags, 'ssh://root@host3'], {
@@ -141,6 +143,7 @@ describe('a swarm of two hosts that comes back on a bare one, from its recovery 
     const paused = await recover('recovery', '--force-new-cluster', '--availability=pause')
     assert.equal(paused.code, 0, paused.stderr)
     await Promise.all([1, 2].map((n) => powerCut(lab, lab.host(n))))
+    lostAtMs = Date.now()
     rmSync(pathOf('srv'), { recursive: true })
     await followAdvice(host, paused.stdout, 'swarm/recover.ts: node update --availability')
     await eventually('the restore has begun', () => existsSync(pathOf('srv')), { timeoutMs: 120_000 })
@@ -171,8 +174,12 @@ describe('a swarm of two hosts that comes back on a bare one, from its recovery 
     assert.match(await host.skep('swarm', 'init', '--from', pathOf('recovery')), /The swarm is back/)
   })
 
-  it('makes backups again, and has logged nothing of the recovery file', async () => {
+  it('backs up unasked, and has logged nothing of the recovery file', async () => {
     const host = lab.host(3)
+    await eventually('the new swarm has a backup', async () => {
+      const { Moments } = await host.getJson<MomentListJson>('/skep/v1/stacks/shop/moments')
+      return Moments.some(({ Kind, Time }) => Kind === 'backup' && Date.parse(Time) > lostAtMs)
+    })
     await followAdvice(host, outcome.stdout, 'recovery-text.ts: swarm resume')
     await host.skep('backup', 'now')
     // It exits with 1, because the entries of the lost hosts are missing.

@@ -19,6 +19,7 @@ import {
 import { listExpired } from '#model/backups/retention.js'
 import { recordStackOf } from '#model/backups/stack-backup-record.js'
 import type { StackDescription } from '#model/backups/stack-backup.js'
+import { authorOf } from '#model/backups/twin-swarms.js'
 
 interface Entry extends CatalogRecord {
   /** The swarm and key that can read it. */
@@ -80,10 +81,9 @@ export class MemoryCatalog {
       const id = createHash('sha256')
         .update(String(this.savedCount++))
         .digest('hex')
-      const { recoveredAtMs = 0 } = place
       const entry = {
         ...summary,
-        ...(recoveredAtMs > 0 && { recoveredAtMs }),
+        ...authorOf(place),
         id,
         owner,
         content: structuredClone(content),

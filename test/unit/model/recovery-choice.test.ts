@@ -3,6 +3,7 @@ import { messageOf } from '#base/errors.js'
 import type { CatalogListing } from '#model/backups/backup-catalog.js'
 import { chooseStackBackup } from '#model/backups/backup-choice.js'
 import { chooseRecovery } from '#model/backups/recovery-choice.js'
+import type { Authored } from '#model/backups/twin-swarms.js'
 
 describe('the backups from which a swarm is recovered', () => {
   const hourMs = 3_600_000
@@ -87,5 +88,19 @@ describe('the backups from which a swarm is recovered', () => {
       ['soon', /--at needs a time/],
     ] as const)
       assert.throws(() => choose(listing, at), expected)
+  })
+
+  it('are not those of a swarm that has gone back to an earlier moment, until it is resumed', () => {
+    const wentBack = <Saved extends Authored>(one: Saved): Saved =>
+      one.timeMs > 10 * hourMs && one.timeMs < 12 * hourMs ? { ...one, wentBackToMs: 2 * hourMs } : one
+    const mark = (all: CatalogListing) => ({
+      ...all,
+      stacks: all.stacks.map(wentBack),
+      swarms: all.swarms.map(wentBack),
+    })
+    assert.throws(() => choose(mark(listRuns([1], [5], [11, 10]))), /two swarms.*--at bbbb11.*--at bbbb5/s)
+    assert.deepEqual(choose(mark(listRuns([1], [5], [11, 10])), 'bbbb5f'), [5, 5])
+    assert.deepEqual(choose(mark(listRuns([1], [11, 10]))), [11, 11])
+    assert.deepEqual(choose(mark(listRuns([1], [5], [11, 10], [13, 10]))), [13, 13])
   })
 })

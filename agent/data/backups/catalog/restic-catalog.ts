@@ -27,7 +27,7 @@ import {
 import { isIncrementId } from '#model/backups/increment-id.js'
 import type { Retention } from '#model/backups/retention-setting.js'
 import type { SavedImage, StackBackup, StackDescription } from '#model/backups/stack-backup.js'
-import { isOfTwin } from '#model/backups/twin-swarms.js'
+import { authorOf, isOfTwin } from '#model/backups/twin-swarms.js'
 import { findPassword } from '#model/data/backup-repository.js'
 import { digestOf } from '#sys/digest.js'
 import { switchToCheapKey } from '../keys/cheap-key.js'
@@ -289,8 +289,7 @@ class ResticCatalog implements BackupCatalog {
       const folder = join(this.deps.cacheFolder, 'tmp', `record-${shortId(digestOf(repository.name))}`)
       await mkdir(folder, { recursive: true, mode: 0o700 })
       try {
-        const { recoveredAtMs = 0 } = this.place
-        const record = { ...summary, id: '', ...(recoveredAtMs > 0 && { recoveredAtMs }) }
+        const record = { ...summary, id: '', ...authorOf(this.place) }
         await writeFile(
           join(folder, 'content'),
           hashRecord(file, (id) => (record.id = id)),

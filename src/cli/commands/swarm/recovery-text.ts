@@ -46,7 +46,7 @@ export function describeOutcome(report: RecoveryReport, nowMs: number): string {
     isRecovered(report) ? 'The swarm is back.' : 'Not everything is back. "skep status" shows the present state.',
     sites.some(({ Kind }) => Kind === 'route') && 'The sites were checked on this host. Point their DNS records at it.',
     report.AreSchedulesHeld &&
-      'WARNING: This swarm makes no scheduled backups, and runs no scheduled jobs. Once the old swarm is off for good, run "skep swarm resume".',
+      'WARNING: This swarm runs no scheduled jobs, and neither tests nor removes backups. Once the old swarm is off for good, run "skep swarm resume".',
   ]
   return ['', ...blocks, '', ...ending.filter(Boolean), ''].join('\n')
 }

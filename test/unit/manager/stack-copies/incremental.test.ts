@@ -2,10 +2,13 @@ import { strict as assert } from 'node:assert'
 import { unavailable } from '#base/errors.js'
 import { setScheduleHold } from '#manager/activities/rules/schedule-hold.js'
 import { stackBackupFaults } from '#manager/monitoring/problems/stack-backup-faults.js'
+import { requestCheck } from '#manager/stack-copies/rules/records.js'
+import { storeRecovery } from '#manager/stack-copies/rules/recovery.js'
 import { IncrementalPace } from '#manager/stack-copies/schedule/incremental-pace.js'
 import { foldIncrementals } from '#model/backups/fold-incrementals.js'
 import { dayMs } from '#model/backups/retention.js'
 import type { StackDescription } from '#model/backups/stack-backup.js'
+import type { RecoveredStack } from '#model/backups/swarm-recovery.js'
 import { bind, ScheduleFixture, volume } from './schedule-fixture.js'
 
 const minuteMs = 60_000
@@ -141,6 +144,54 @@ describe('incremental backups', () => {
       listGapsMs(listIncrementals()).map((ms) => Math.round(ms / minuteMs)),
       [10, 10],
     )
+  })
+
+  it('become one steady problem while they are far apart, also under a new leader, which ends when one is in time', async () => {
+    swarm.unwatched.add('data')
+    swarm.savingMs = 60_000
+    await keepWriting(19, 'data')
+    assert.deepEqual(listFaults(), [])
+    const fault = /^The changes of stack shop since .* 04:\d\d.* are in no backup\. Its data has to be read whole/
+    await keepWriting(3, 'data')
+    assert.match(listFaults().join(), fault)
+    await keepWriting(6, 'data')
+    assert.equal(listIncrementals().length, 2)
+    await swarm.replaceLeader()
+    await swarm.pass(0.5)
+    assert.match(listFaults().join(), fault)
+    swarm.unwatched.clear()
+    await keepWriting(6, 'data')
+    assert.deepEqual(listFaults(), [])
+  })
+
+  it('become a problem while a slow repository holds one up', async () => {
+    swarm.faults.set('data', 'hangs')
+    swarm.changed.add('data')
+    await swarm.pass(16)
+    assert.match(listFaults().join(), /since .* 04:00.* takes the changes too slowly/)
+  })
+
+  it('follow a whole backup as soon as a recovered swarm has the data, and nothing is removed', async () => {
+    const { store, clock } = swarm.manager
+    await swarm.pass(3)
+    const [startedAtMs, before] = [clock.nowMs(), swarm.backupsOf('shop').length]
+    const setPhase = (phase: RecoveredStack['phase']): Promise<void> =>
+      store.update((tx) => {
+        const lists = { keptSources: [], newerData: [], foundData: [], confirmedSources: [], returnedIds: [] }
+        const stack = { ...lists, name: 'shop', backupId: 'b', backupTimeMs: 0, phase, error: '', notes: [] }
+        storeRecovery(tx, { nodeId: 'n1', startedAtMs, stateTimeMs: 0, stacks: [stack], lostData: [] })
+        setScheduleHold(tx, true, startedAtMs)
+        requestCheck(tx)
+      })
+    await setPhase('restoring')
+    await keepWriting(17, 'data')
+    assert.deepEqual([swarm.backupsOf('shop').length, swarm.recordOf('shop').schedule.error], [before, ''])
+    await setPhase('back')
+    await swarm.pass(0.1)
+    const whole = swarm.lastOf('shop')
+    assert.ok(!whole.isIncremental && whole.data.every(({ timeMs }) => timeMs > startedAtMs))
+    await keepWriting(6, 'data')
+    assert.deepEqual([listIncrementals().length, swarm.catalog.expiries, listFaults()], [1, [], []])
   })
 
   it('give each of many stacks its turn, and let the nightly check through', async () => {
