@@ -1,7 +1,6 @@
-import { existsSync } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
+import { dirname, relative } from 'node:path'
 import type { ExecResult } from '#sys/exec.js'
-import { runGit } from '../run-git.js'
+import { findRepository, runGit } from '../run-git.js'
 import { withSlashes } from '#sys/portable-files.js'
 import { isPlaceholder } from './file-names.js'
 import { isWithin, type BoundPath } from './project-path.js'
@@ -75,9 +74,4 @@ export async function viewGit(folder: string, environment: NodeJS.ProcessEnv): P
 
 function withoutGit(root: string, whyUnknown: string): GitView {
   return { root, whyUnknown, stateOf: async () => 'unknown' }
-}
-
-function findRepository(folder: string): string | undefined {
-  if (existsSync(join(folder, '.git'))) return folder
-  return dirname(folder) === folder ? undefined : findRepository(dirname(folder))
 }
