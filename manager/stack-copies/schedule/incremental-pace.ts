@@ -3,6 +3,8 @@ import { incrementalEveryMs, newestBackupOf, type StackBackupRecord } from '#mod
 
 /** A run begins early by twice the time that the last one took, so that its moment arrives in time. */
 const leadMaxMs = 2 * 60_000
+/** For the first run after a whole backup, and under a new leader. */
+const firstLeadMs = 60_000
 /** Data that the kernel does not watch is read whole. That may take this share of the time, and its freeze the other. */
 const readingShare = 1 / 20
 const pauseShare = 1 / 200
@@ -41,7 +43,8 @@ export class IncrementalPace {
   findDueMs(record: StackBackupRecord, nowMs: number, wallNowMs: number): number {
     const newest = newestBackupOf(record)
     if (!newest) return Infinity
-    const dueMs = this.dueMs.get(record.id) ?? nowMs + incrementalEveryMs - Math.max(0, wallNowMs - newest.timeMs)
+    const ageMs = Math.max(0, wallNowMs - newest.timeMs)
+    const dueMs = this.dueMs.get(record.id) ?? nowMs + incrementalEveryMs - firstLeadMs - ageMs
     this.dueMs.set(record.id, dueMs)
     return dueMs
   }

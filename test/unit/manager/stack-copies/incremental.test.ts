@@ -51,6 +51,13 @@ describe('incremental backups', () => {
     assert.equal(swarm.recordOf('shop').incremental, undefined)
   })
 
+  it('are in the repository five minutes after a whole backup, although saving takes time', async () => {
+    swarm.savingMs = 45_000
+    await keepWriting(4, 'data')
+    await swarm.pass(0.75)
+    assert.equal(listIncrementals().length, 1)
+  })
+
   it('ask nothing of the repository, and write nothing, while nothing changes', async () => {
     await swarm.pass(3)
     const [{ index }, orders] = [swarm.view, swarm.orders.length]
@@ -149,7 +156,7 @@ describe('incremental backups', () => {
   it('become one steady problem while they are far apart, also under a new leader, which ends when one is in time', async () => {
     swarm.unwatched.add('data')
     swarm.savingMs = 60_000
-    await keepWriting(19, 'data')
+    await keepWriting(18, 'data')
     assert.deepEqual(listFaults(), [])
     const fault = /^The changes of stack shop since .* 04:\d\d.* are in no backup\. Its data has to be read whole/
     await keepWriting(3, 'data')
