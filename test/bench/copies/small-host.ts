@@ -8,7 +8,7 @@ import { joinSwarm } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { busyboxArchive, type ImageRecipe } from '../../support/images/busybox-image.js'
 import { timed } from '../move.js'
-import type { DiskImage } from './disk-image.js'
+import { DiskImage } from './disk-image.js'
 import { diskBytesPerSecond, Limits, memoryBytes } from './limits.js'
 
 export const patiently = { timeoutMs: 900_000 }
@@ -74,9 +74,10 @@ export class SmallHost implements AsyncDisposable {
     await this.skep('backup', 'setup', join(folder, 'repository'), '--recovery-file', join(folder, 'recovery'))
   }
 
-  /** It has no limits. */
+  /** It has no limits. Its disk is its own, so that the room for a copy does not depend on how full the machine's is. */
   async addSecondHost(): Promise<void> {
     if (this.lab.host(2).running) return
+    await (await DiskImage.create(this.lab.host(2).folder)).mount(this.lab.host(2).dataRoot)
     await this.lab.host(2).startDaemon(daemonFlags)
     await joinSwarm(this.lab.host(2), this.host)
   }
