@@ -88,8 +88,10 @@ export async function findHeldMoments(
     ([key, volumes]) => describeOldCopies(tx, present, key, volumes) ?? [],
   )
   const isAsked = (nodeId: string): boolean => !unasked.some(({ place }) => place === findNodeName(tx, nodeId))
+  // A standby that was away at the removal of an earlier stack of this name may still have the data of that one.
+  const ofStandbys = describeStandbyCopies(tx, present, held).filter((one) => one.description.timeMs >= ownedSinceMs)
   return {
-    moments: [...describeStandbyCopies(tx, present, held), ...ofRemovals, ...ofOthers, ...ofFiles],
+    moments: [...ofStandbys, ...ofRemovals, ...ofOthers, ...ofFiles],
     left,
     unasked: [...unasked, ...left.unasked.filter(({ place }) => !unasked.some((one) => one.place === place))],
     isMissing: (nodeId, heldAs) =>

@@ -129,8 +129,14 @@ describe('the rights to the moments of a stack', function () {
     }
     for (const user of [later, users.viewer]) assert.equal((await ask(user, 'GET shop/moments')).status, 404)
     await checkHidden()
+    const deployedAtMs = Date.now()
     await deploy(later)
     await checkHidden()
-    assert.deepEqual((JSON.parse((await ask(later, 'GET shop/moments')).text) as MomentListJson).Moments, [])
+    const { Moments } = JSON.parse((await ask(later, 'GET shop/moments')).text) as MomentListJson
+    // The new stack may have a standby copy by now.
+    const own = Moments.filter(({ Kind, Time }) => Kind === 'standby' && Date.parse(Time) >= deployedAtMs)
+    assert.deepEqual(Moments, own)
+    for (const { ID } of own)
+      assert.doesNotMatch((await ask(later, `GET shop/backup/archive?at=${ID}&service=db&path=/data`)).text, /tuesday/)
   })
 })

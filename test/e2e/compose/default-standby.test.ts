@@ -102,7 +102,9 @@ describe('the standby copy of stacks that set nothing, on two hosts', function (
 
   it('goes to that host when it returns, which keeps the dropped writes under an id that works', async () => {
     await lab.host(2).restart()
-    const findWarning = async () => /A failover of shop.*?ends this warning/.exec(await readDoctor())?.[0]
+    // The host sets its two volumes aside one after the other.
+    const findWarning = async () =>
+      /A failover of shop.*?in the volumes .*?ends this warning/.exec(await readDoctor())?.[0]
     const warning = await eventually('the dropped writes are named', findWarning, polling)
     await followAdvice(manager, warning, 'move-findings.ts: restore --at --as')
     await manager.skep('stack', 'rm', '--volumes', '--purge', 'shop-dropped')
