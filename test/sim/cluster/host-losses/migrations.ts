@@ -1,4 +1,5 @@
 import type { ServiceSpec } from '#model/service.js'
+import { taskSpec } from '#test/support/cluster/objects.js'
 import type { SimCluster } from '../cluster.js'
 import { hookThatRuns } from '../features.js'
 import type { SimHost } from '../host.js'
@@ -25,7 +26,12 @@ export class Migrations {
     const env = [`VERSION=${++this.version}`]
     const change = (spec: ServiceSpec): ServiceSpec => ({
       ...spec,
-      task: { ...spec.task, ...(spec.task.container && { container: { ...spec.task.container, env } }) },
+      task: {
+        ...spec.task,
+        ...(spec.task.container && { container: { ...spec.task.container, env } }),
+        // A crowded swarm has no room for a migration with the reservations of its service.
+        resources: taskSpec().resources,
+      },
       before: { dependsOn: [], preStart: [hookThatRuns('once')] },
     })
     return { ...stack, services: stack.services.map((spec) => (spec.name.endsWith('_web') ? change(spec) : spec)) }
