@@ -168,7 +168,10 @@ describe('a build beside files that its Dockerfile does not name', function () {
     const folder = folderWith({ Dockerfile: 'FROM busybox\nCOPY app /', app: 'the application' })
     const build = async (): Promise<string> => (await host.trySkep('build', '--progress', 'plain', folder)).stderr
     // A file that has just changed is sent each time.
-    await eventually('the daemon knows the context', async () => !/transferring context: [\d.]+\w?B/.test(await build()))
+    await eventually(
+      'the daemon knows the context',
+      async () => !/transferring context: [\d.]+\w?B/.test(await build()),
+    )
     writeFileSync(join(folder, 'dump.sql'), 'changed')
     const log = await build()
     assert.match(log, /COPY app \/\n#\d+ CACHED/)
