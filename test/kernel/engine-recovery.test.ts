@@ -189,6 +189,8 @@ describe('an engine after the death of its process', function () {
     await engine.start('half')
     assert.equal((await stateOf('half'))?.Status, 'running')
     const record = engine.find('half').record.state
+    // The interrupted start may have ended its conmon in the middle of this write.
+    writeFileSync(join(paths.exitDir, `${engine.find('half').id}.69QQ13`), '')
     // Its record is lost, so the next engine finds an unknown running container.
     await host.db.bucket('containers').delete(engine.find('half').id)
     await host.close()

@@ -42,6 +42,12 @@ export class ExitWatch implements Disposable {
     unlinkIfThere(join(this.folder, id))
   }
 
+  /** Also removes the temporary file `ID.XXXXXX` of a conmon that was killed while it wrote. */
+  forgetAll(isForgotten: (id: string) => boolean): void {
+    for (const name of readdirSync(this.folder))
+      if (isForgotten(name.replace(/\..*/, ''))) unlinkIfThere(join(this.folder, name))
+  }
+
   /** Removes the record of a lack of memory, so that the next one is reported again. */
   forgetOutOfMemory(id: string): void {
     unlinkIfThere(this.outOfMemoryMark(id))

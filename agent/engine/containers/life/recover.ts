@@ -150,7 +150,7 @@ async function removeLeftovers(context: EngineContext, db: KeyValueStore, known:
   const { cgroupParent } = context.settings
   for (const path of cgroupParent ? listUnknownGroups(cgroupParent) : []) context.cgroups.removeIfEmpty(path)
   for (const id of listUnknownIds(context.paths.runtimeRoot)) context.runtimes.forget(id)
-  for (const id of listUnknownIds(context.paths.exitDir)) context.exitWatch.forget(id)
+  context.exitWatch.forgetAll(isUnknownId)
   for (const { key } of context.rootfs.writables()) {
     const [id = ''] = /^[0-9a-f]{64}(?=$|-image-\d+$)/.exec(key) ?? []
     if (id !== '' && !known.has(id)) await context.rootfs.removeWritable(key)
