@@ -142,7 +142,10 @@ describe('the process of the HTTP proxy', function () {
 
   it('is adopted and reloaded by the next daemon, and keeps the last configuration that it accepted', async () => {
     await load(open(), answering('one'))
-    const [master] = pids()
+    // Process ids wrap around, so the worker may have the lower one.
+    const parentOf = (pid: number): number =>
+      Number(/^PPid:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])
+    const master = pids().find((pid) => !pids().includes(parentOf(pid)))
     const next = open()
     assert.deepEqual([next.isRunning, next.ports], [true, ports])
     await load(next, answering('two'))
