@@ -35,7 +35,10 @@ describe('the copies of an external volume of a stack', function () {
   async function deploy(labels: string): Promise<void> {
     const file = join(lab.folder, 'stack.yml')
     const service = '{image: busybox, init: true, command: [sleep, 1d], volumes: ["orders:/data"]}'
-    writeFileSync(file, `{services: {db: ${service}}, volumes: {orders: {external: true, labels: {${labels}}}}}`)
+    // The default copy would take over when the labels are gone.
+    const optOut = labels === '' ? 'x-failover: false, ' : ''
+    const volumes = `{orders: {external: true, labels: {${labels}}}}`
+    writeFileSync(file, `{${optOut}services: {db: ${service}}, volumes: ${volumes}}`)
     await manager.skep('stack', 'deploy', '--resolve-image', 'never', '-c', file, 'shop')
   }
 
