@@ -42,7 +42,7 @@ export class ExitWatch implements Disposable {
     unlinkIfThere(join(this.folder, id))
   }
 
-  /** Also removes the temporary file `ID.XXXXXX` of a conmon that was killed while it wrote. */
+  /** Also removes the temporary file of a conmon that was killed while it wrote: the id with a dot and a random suffix. */
   forgetAll(isForgotten: (id: string) => boolean): void {
     for (const name of readdirSync(this.folder))
       if (isForgotten(name.replace(/\..*/, ''))) unlinkIfThere(join(this.folder, name))
