@@ -9,7 +9,9 @@ import { maxPauseLabel } from '#model/data/backup-labels.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
 import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
 import { fraction, listOf, shape, text } from '#model/schema/json-check.js'
+import { readCpuTicks } from '#sys/cpu-ticks.js'
 import type { PeerCall } from '#wire/peer/peers.js'
+import { RestLoad } from './rest-load.js'
 import type { CopyDetails, MomentRequest, OriginalsRequest, StandbyDeps } from './standby-deps.js'
 
 /** A moment that nobody reads for so long belongs to a round whose leader is gone. */
@@ -45,6 +47,7 @@ export class StandbySource {
   private readonly yielding = new Map<string, TreeSize>()
   /** The last captures of this daemon, which have compared the stamps of the target's copy. By the id of the record. */
   private readonly captured = new Map<string, { targetId: string; names: readonly string[] }>()
+  private readonly restLoad = new RestLoad(readCpuTicks)
 
   constructor(private readonly deps: StandbyDeps) {}
 
@@ -70,10 +73,11 @@ export class StandbySource {
   async capture(
     step: StandbyStep & { step: 'capture' },
     signal: AbortSignal,
-  ): Promise<Pick<StandbyReport, 'afterMs' | 'details' | 'pauseMs' | 'method' | 'mismatch' | 'stamp'>> {
+  ): Promise<Pick<StandbyReport, 'afterMs' | 'details' | 'pauseMs' | 'busyShare' | 'method' | 'mismatch' | 'stamp'>> {
     const { volumes, moments, environment, clock } = this.deps
     const { standbyId, roundId, targetId, volumes: names } = step
     const [startMs, monotonicStartMs] = [clock.nowMs(), clock.monotonicMs()]
+    const busyShare = this.restLoad.end(standbyId)
     await this.release(standbyId)
     for (const name of names) this.checkCopiable(name)
     await volumes.stamps.checkAll(names, step.stamps)
@@ -117,6 +121,7 @@ export class StandbySource {
         details: details.map((one) => ({ ...one, version, isFullyCompared, stamp: stamp ?? '' })),
         ...(stamp !== undefined && { stamp }),
         pauseMs,
+        ...(busyShare !== undefined && { busyShare }),
         method,
         ...(mismatch !== undefined && { mismatch }),
       }
@@ -173,11 +178,13 @@ export class StandbySource {
     // First, so that no stream ends well after it has read a moment that is half removed.
     offer.revoked.abort(unavailable('the round has ended'))
     await offer.moment[Symbol.asyncDispose]()
+    this.restLoad.begin(standbyId)
   }
 
   async forget(standbyId: string): Promise<void> {
     this.captured.delete(standbyId)
     await this.dropLocalCopy(standbyId)
+    this.restLoad.end(standbyId)
   }
 
   /** The local copy of volumes that have moved away is removed without a step. */

@@ -118,7 +118,7 @@ export class StandbyRound {
       ...stampField(captured.stamp),
       ...(hostStopId !== undefined && { hostStopId }),
       freezes: this.addFreeze(momentMs, captured.pauseMs),
-      pace: this.measurePace(waitMs, startMs, momentMs, captured.pauseMs),
+      pace: this.measurePace(waitMs, startMs, momentMs, captured),
       ...(mismatch && { mismatch }),
     }
     const notice = describeKept(targetName, received)
@@ -256,13 +256,14 @@ export class StandbyRound {
     return { recent: [...earlier, freeze].slice(-freezesKept) }
   }
 
-  private measurePace(waitMs: number, startMs: number, momentMs: number, reportedPauseMs = 0): CopyPace {
+  private measurePace(waitMs: number, startMs: number, momentMs: number, captured: StandbyReport): CopyPace {
+    const { pauseMs = 0, busyShare } = captured
     const { clock } = this.deps
     const { last, targetId } = this.record
     const roundMs = clock.monotonicMs() - startMs
     const withinRound = (ms: number): number => Math.max(0, Math.min(ms, roundMs))
-    const times = { roundMs, pauseMs: withinRound(reportedPauseMs), lagMs: withinRound(clock.nowMs() - momentMs) }
-    return paceAfter(last?.nodeId === targetId ? last.pace : undefined, { ...times, waitMs })
+    const times = { roundMs, pauseMs: withinRound(pauseMs), lagMs: withinRound(clock.nowMs() - momentMs) }
+    return paceAfter(last?.nodeId === targetId ? last.pace : undefined, { ...times, waitMs, busyShare })
   }
 
   private async recordOverrun(thrown: unknown): Promise<void> {

@@ -5,21 +5,33 @@ type Paced = Pick<VolumeStandby, 'everyMs' | 'isPaced' | 'last'>
 
 /** Whatever the rounds cost, they come at least so often. Slower ones are behind. */
 export const pacedPeriodMaxMs = 60_000
-/** The aim is a tenth. The rest is for rounds that cost more than the one before. */
-const costShareMax = 0.08
-/** While a round reads and writes beside them, tasks lose about this share of their speed. */
+const costShareMax = 0.05
+/** While a round reads and writes beside them on a host with nothing to spare, tasks lose about this share of their speed. */
 const slowdown = 0.75
+/** A host that is busy for less than the first share has room for a round. From the second on, it has nothing to spare. */
+const busyShares = { spare: 0.5, full: 0.8 }
 /** Any round may take so long, mostly to wait for messages and disks. */
-const idleMs = 2_000
+const idleMs = 1_500
 /** A longer period gives the next round more to copy, so its cost may grow by this factor. */
 const growthMax = 3
+
+interface Round {
+  roundMs: number
+  pauseMs: number
+  lagMs: number
+  waitMs?: number
+  /** See `StandbyReport`. A host that has not said it counts as full. */
+  busyShare?: number | undefined
+}
 
 /** `earlier` is undefined for the first round to a node, which copies everything, and says nothing about later ones. */
 export function paceAfter(
   earlier: CopyPace | undefined,
-  { roundMs, pauseMs, lagMs, waitMs = 0 }: { roundMs: number; pauseMs: number; lagMs: number; waitMs?: number },
+  { roundMs, pauseMs, lagMs, waitMs = 0, busyShare = 1 }: Round,
 ): CopyPace {
-  const costMs = earlier ? pauseMs + slowdown * Math.max(0, roundMs - pauseMs - idleMs) : 0
+  const { spare, full } = busyShares
+  const contention = Math.max(0, Math.min(1, (busyShare - spare) / (full - spare)))
+  const costMs = earlier ? pauseMs + contention * slowdown * Math.max(0, roundMs - pauseMs - idleMs) : 0
   const costsMs = [...(earlier?.costsMs ?? []), Math.round(costMs)].slice(-3)
   return {
     roundMs: Math.ceil(roundMs),

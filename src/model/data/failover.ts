@@ -22,7 +22,7 @@ export type FailoverMode = 'auto' | 'manual'
 export const failoverManagersMin = 3
 
 /** The least time between two copies, unless a label of a volume gives one. */
-export const failoverEveryMs = 10_000
+export const failoverEveryMs = 5_000
 
 /** With the time that a round takes, a default copy is at most a minute old. */
 export const defaultStandbyEveryMs = 50_000

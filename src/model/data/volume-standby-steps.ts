@@ -73,6 +73,8 @@ export interface StandbyReport {
   afterMs?: number
   /** How long the step `capture` has frozen the writers in all. */
   pauseMs?: number
+  /** Of `capture`: how busy the primary's CPUs or disk were since the end of the round before, from 0 to 1. */
+  busyShare?: number
   /** How the primary has captured the moment: `snapshot`, `reflink` or `copy`. */
   method?: string
   /** Of `capture` and `receive`: the difference that the node's last full comparison has found and repaired. */

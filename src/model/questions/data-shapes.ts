@@ -135,6 +135,7 @@ export const standbyReport = complete<StandbyReport>({
   isDone: flag,
   afterMs: maybe(fraction),
   pauseMs: maybe(fraction),
+  busyShare: maybe(fraction),
   method: maybe(text),
   mismatch: maybe(text),
   details: unread,

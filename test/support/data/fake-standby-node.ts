@@ -27,6 +27,7 @@ export class FakeStandbyNode {
   /** How long a capture freezes, and may freeze. */
   pauseMs = 0
   pauseMaxMs = 30_000
+  busyShare = 1
   mismatch: string | undefined
   private readonly adoptions = new Set<string>()
   private readonly rounds = new Map<string, { roundId: string; timeMs: number; afterMs: number; hasBegun: boolean }>()
@@ -54,7 +55,8 @@ export class FakeStandbyNode {
           throw new StatusError('conflict', 'the copy was given up after a pause of 30s', { errorCode: 'pause-limit' })
         const volumes = new Map([...disk.volumes].filter(([name]) => step.volumes.includes(name)))
         this.moments.set(id, { roundId: step.roundId, volumes })
-        return { isDone: true, afterMs: 0, pauseMs: this.pauseMs, ...(this.mismatch && { mismatch: this.mismatch }) }
+        const { pauseMs, busyShare, mismatch } = this
+        return { isDone: true, afterMs: 0, pauseMs, busyShare, ...(mismatch && { mismatch }) }
       }
       case 'receive':
         return this.receive(step)

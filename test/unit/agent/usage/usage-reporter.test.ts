@@ -134,9 +134,9 @@ describe('the usage reports of a node', () => {
 
 describe('the usage of a host', () => {
   it('has the busy share of the CPUs since the previous sample, the memory and the disk', async () => {
-    let ticks = { user: 900, system: 100, idle: 50 }
+    let ticks = { user: 900, system: 100, idle: 50, ioWait: 0 }
     const measure = createHostMeter(import.meta.dirname, () => ticks)
-    ticks = { user: 920, system: 105, idle: 125 }
+    ticks = { user: 920, system: 105, idle: 125, ioWait: 0 }
     const usage = await measure()
     assert.equal(usage.cpuShare, 0.25)
     assert.ok(usage.memoryBytes > 0 && usage.memoryBytes < usage.memoryTotalBytes)

@@ -104,7 +104,7 @@ describe('x-failover', () => {
 
   it('copies the volumes of a node as of one moment, and promotes them together, twice', async () => {
     await deploy('auto')
-    assert.deepEqual([copied(), standby.record.everyMs, fenced()], [['data,files'], 10_000, ['db', 'web']])
+    assert.deepEqual([copied(), standby.record.everyMs, fenced()], [['data,files'], 5_000, ['db', 'web']])
     await lose()
     assert.deepEqual(
       [moved(), swarm.nodesOf('db'), swarm.nodesOf('web')],
@@ -534,7 +534,7 @@ describe('x-failover', () => {
     const bind = { type: 'bind', source: '/srv/media', target: '/media', readOnly: false, consistency: '' } as const
     await deploy('auto', { web: { task: { container: { ...container, mounts: [bind] } } } })
     const first = describeFailover(empty, view(), 'shop').join('\n')
-    assert.match(first, /standby copy of data, made every 10s.*loses the writes since the last copy/)
+    assert.match(first, /standby copy of data, made every 5s.*loses the writes since the last copy/)
     assert.match(first, /more than 2m.* behind.*\n.*stops without a quorum/)
     const later = describeFailover(view(), view(), 'shop').join('\n')
     assert.match(

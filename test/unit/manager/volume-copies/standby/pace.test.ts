@@ -11,7 +11,7 @@ describe('the period of standby copies after some rounds', () => {
     { roundMs: 1_000, pauseMs: 100, lagMs: 700 },
     { roundMs: 9_500, pauseMs: 2_000, lagMs: 6_000 },
   ]
-  function figuresAfter(rounds: (typeof cheap)[], isPaced = true): number[] {
+  function figuresAfter(rounds: Parameters<typeof paceAfter>[1][], isPaced = true): number[] {
     const pace = rounds.reduce<CopyPace | undefined>(paceAfter, undefined)
     const record = { everyMs: 10_000, isPaced, last: { pace } as StandbyCopy }
     return [periodMsOf(record), lossMsOf(record)]
@@ -27,6 +27,12 @@ describe('the period of standby copies after some rounds', () => {
     assert.deepEqual(figuresAfter([costly, costly, costly]), [60_000, 66_000])
     assert.deepEqual(figuresAfter([cheap, costly, cheap, costly]), [60_000, 66_000])
     assert.deepEqual(figuresAfter([costly, costly, costly], false), [15_000, 21_000])
+  })
+
+  it('pays for the time of a round only as far as the host has nothing to spare', () => {
+    const periodAt = (busyShare: number): number | undefined =>
+      figuresAfter(Array.from({ length: 4 }, () => ({ roundMs: 4_600, pauseMs: 100, lagMs: 3_000, busyShare })))[0]
+    assert.deepEqual([0.2, 0.5, 0.6, 0.8, 1].map(periodAt), [10_000, 10_000, 17_000, 47_000, 47_000])
   })
 })
 
@@ -50,7 +56,7 @@ describe('the rounds of x-failover', () => {
 
   it('come less often while they are costly, also under a new leader, and are not overdue for that', async () => {
     await standby.deploy({ ...withLabels({}), labels })
-    assert.equal(await countRounds(60_000), 6)
+    assert.equal(await countRounds(30_000), 6)
     slowDown()
     await standby.pass(40_000)
     standby.replaceLeader()
@@ -62,7 +68,18 @@ describe('the rounds of x-failover', () => {
 
     standby.stepsMs.clear()
     await standby.pass(80_000)
-    assert.equal(await countRounds(60_000), 6)
+    assert.equal(await countRounds(30_000), 6)
+  }).timeout(60_000)
+
+  it('keep their pace on a host with room to spare, and give way when it gets busy', async () => {
+    await standby.deploy({ ...withLabels({}), labels })
+    standby.node('n1').busyShare = 0.3
+    standby.stepsMs.set('capture', 6_000)
+    await standby.pass(40_000)
+    assert.equal(periodMsOf(standby.record), 9_000)
+    standby.node('n1').busyShare = 0.9
+    await standby.pass(30_000)
+    assert.equal(periodMsOf(standby.record), 60_000)
   }).timeout(60_000)
 
   it('are overdue if each takes minutes', async () => {
