@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
-import { lossMsOf } from '#model/data/copy-pace.js'
+import { lossMsOf, periodMsOf } from '#model/data/copy-pace.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { specOf } from '../../data/moves/fixture.js'
@@ -55,6 +55,8 @@ describe('the standby copies of forty stacks on two hosts', function () {
       for (const record of standby.records)
         assert.ok(ageMsOf(record) <= lossMsOf(record), `${ageMsOf(record)} ms, forecast ${lossMsOf(record)}`)
     })
-    assert.equal(standby.asked.filter((one) => one === 'n1 capture').length, 6 + 10)
+    // On this busy host, the shop's rounds of 2 s come every 8 s.
+    assert.equal(periodMsOf(shop()), 8_000)
+    assert.equal(standby.asked.filter((one) => one === 'n1 capture').length, 8 + 10)
   })
 })
