@@ -2,7 +2,7 @@ import { anySignal } from '#base/abort.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import type { Failure } from '#model/monitoring/failure.js'
-import { errorFields } from '#model/monitoring/failure-message.js'
+import { errorFields, failureMessage } from '#model/monitoring/failure-message.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { answersWrongly } from '#model/services/slow-start.js'
 import type { ListeningPorts, Task } from '#model/task.js'
@@ -81,8 +81,8 @@ export class ContainerStart {
       }
     }
     // Some programs answer only after a migration that their user starts by hand. A rollback would end it halfway.
-    const onProblem = (detail: string, isLate = false, name?: string): void => {
-      const failure: Failure = { kind: isLate ? 'not-ready' : 'obstacle', detail, ...(name !== undefined && { name }) }
+    const onProblem = (detail: string, isLate = false, more: Pick<Failure, 'name' | 'remedy'> = {}): void => {
+      const failure: Failure = { kind: isLate ? 'not-ready' : 'obstacle', detail, ...more }
       note('ofPorts', isLate && hasCommand ? awaitsCommand : failure)
     }
     try {
@@ -105,6 +105,6 @@ export class ContainerStart {
     // The leader limits a slow start, and only in a deployment.
     if (this.task.hasDefaults) return
     if (this.ofHealth) this.ending.abort(new TaskError(this.ofHealth))
-    else if (this.ofPorts?.kind === 'not-ready') this.ending.abort(new TaskError(this.ofPorts.detail ?? ''))
+    else if (this.ofPorts?.kind === 'not-ready') this.ending.abort(new TaskError(failureMessage(this.ofPorts)))
   }
 }

@@ -7,6 +7,7 @@ import type {
 } from '#model/engine-api/container.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 import type { EventMessage } from '#model/engine-api/system.js'
+import type { Failure } from '#model/monitoring/failure.js'
 import type { ListeningPorts, Task } from '#model/task.js'
 import type { Subscription } from '#base/watch-queue.js'
 import type { ExitNotice } from '#engine/containers/container.js'
@@ -66,14 +67,14 @@ export interface TaskEvents {
 export interface TaskPorts {
   /**
    * Resolves when the ports accept connections. `inspect` returns the task's container, and throws if the wait has to
-   * end. `onProblem` gets the reason of a long wait, whether it has lasted too long, and the page that has had wrong
-   * answers for a minute. Throws if the container ends.
+   * end. `onProblem` gets the reason of a long wait, whether it has lasted too long, and then the remedy and the
+   * `name` of the page that has had wrong answers for a minute. Throws if the container ends.
    * Returns the open ports of a task that is ready by its port. Such a task may also have to answer its pages.
    */
   waitUntilOpen(
     task: Task,
     inspect: () => Promise<ContainerInspectResponse>,
-    onProblem: (text: string, isLate?: boolean, wrongPage?: string) => void,
+    onProblem: (text: string, isLate?: boolean, more?: Pick<Failure, 'name' | 'remedy'>) => void,
     signal: AbortSignal,
   ): Promise<ListeningPorts | undefined>
   /** Calls `onChange` whenever the program has opened another port or answered another page. */

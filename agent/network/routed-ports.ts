@@ -158,9 +158,9 @@ export class RoutedPorts {
       const waitedMs = clock.monotonicMs() - fromMs
       if (closed !== undefined && waitedMs >= explainAfterMs) {
         const listeners = await readTcpSockets(container.State.Pid ?? 0, [TcpState.listen])
-        const cause = explainClosedPort(closed, listeners, { ...portUsers.route, remedy })
+        const { cause, ...advice } = explainClosedPort(closed, listeners, { ...portUsers.route, remedy })
         if (waitedMs < openWithinMs) onProblem(`waiting for port ${closed}: ${cause}`)
-        else onProblem(`port ${closed} has not opened in ${openWithinMs / 60_000} minutes: ${cause}`, true)
+        else onProblem(`port ${closed} has not opened in ${openWithinMs / 60_000} minutes: ${cause}`, true, advice)
       }
       await delay(clock, pauseAfter(clock.monotonicMs() - startMs, probePauseMinMs), signal)
     }

@@ -33,7 +33,7 @@ const listServices = (services: readonly Service[]): string => listNames(service
 const ifChanged = (known: readonly string[], notes: string[]): string[] =>
   String(known) === String(notes) ? [] : notes
 
-/** The price is stated when it changes, and what is missing each time. */
+/** The price is stated when it changes, and what is missing in each plan. */
 export function describeFailover(before: ReadTx, after: ReadTx, stack: string | undefined): string[] {
   if (stack === undefined) return []
   const [old = [], services = []] = [before, after].map((tx) =>
@@ -49,10 +49,8 @@ export function describeFailover(before: ReadTx, after: ReadTx, stack: string | 
       ...(listLabelled(after, stack).length > 0 ? describeFewManagers(after, `${CopyLabel.promote}=auto`) : []),
     ]
   }
-  const isSwitched = old.length === 0 && membersOf(before, stack, 'service').length > 0
   return [
     ...ifChanged(describePrice(before, stack, old), describePrice(after, stack, services)),
-    ...(isSwitched ? ['x-failover itself restarts no task.'] : []),
     ...describeMissing(after, services),
     ...services.flatMap((service) => describeUncovered(after, service)),
   ]

@@ -1,6 +1,12 @@
 import { createHmac } from 'node:crypto'
 import { describeActor, unknownActor, type Actor } from '#model/access/actor.js'
-import type { AppliedChange, ChangePlan, ChangeRequest, PlannedChange } from '#model/stacks/change-plan.js'
+import {
+  withNotes,
+  type AppliedChange,
+  type ChangePlan,
+  type ChangeRequest,
+  type PlannedChange,
+} from '#model/stacks/change-plan.js'
 import type { Concern } from '#model/stacks/concern.js'
 import { withoutCredentials } from '#model/schema/equality.js'
 import { withoutTagTime } from '#model/images/pinned-image.js'
@@ -55,8 +61,9 @@ export async function planDeployment(
   }
   const { changes: applied, errors, bases, revision: _, risks = [], ...remarks } = outcome
   const { stack } = deployment.request
-  if (hasDefaults(copy.view(), stack) && !hasDefaults(before, stack))
-    remarks.notes = [`stack ${stack} gets the defaults, and keeps them: ${stackDefaultsText}`, ...(remarks.notes ?? [])]
+  const getsDefaults = hasDefaults(copy.view(), stack) && !hasDefaults(before, stack)
+  const ofDefaults = getsDefaults ? [`stack ${stack} gets the defaults, and keeps them: ${stackDefaultsText}`] : []
+  if (getsDefaults) remarks.notes = [...ofDefaults, ...(remarks.notes ?? [])]
   const warningsOf = new Map(applied.map(({ kind, name, warnings }) => [`${kind} ${name}`, warnings]))
   const written = applied.flatMap(({ kind, name }) => (kind === 'service' ? name : []))
   const [ofPaths, ofFirewalls] = await Promise.all([
@@ -64,10 +71,8 @@ export async function planDeployment(
     describeClosedPorts(deps, before, copy.view(), written),
   ])
   errors.push(...ofPaths.errors)
-  const ofHosts = [...ofPaths.notes, ...ofFirewalls]
-  if (ofHosts.length > 0) remarks.notes = [...(remarks.notes ?? []), ...ofHosts]
   const ofFailover = errors.length > 0 ? [] : describeFailover(before, copy.view(), stack)
-  if (ofFailover.length > 0) remarks.notes = [...(remarks.notes ?? []), ...ofFailover]
+  const knownOfFailover = ofFailover.length > 0 ? describeFailover(before, before, stack) : []
   const future = new Forecast(before, copy.view(), deps, remarks.rollbackTo !== undefined)
   const forecast = await runSteps(future.changes(), deps.clock, () => deps.store.nextTurn())
   const withRisk = (change: PlannedChange): PlannedChange =>
@@ -104,7 +109,8 @@ export async function planDeployment(
   const ofSnapshot: SnapshotForecast =
     errors.length > 0 || isReturn ? {} : await forecastSnapshot(deps, versions, deployment.request, actor)
   const { snapshot, notes = [], concerns: ofData = [] } = ofSnapshot
-  if (notes.length > 0) remarks.notes = [...(remarks.notes ?? []), ...notes]
+  const allNotes = [...ofPaths.notes, ...ofFirewalls, ...ofFailover, ...notes]
+  const routine = [...ofDefaults, ...ofFailover.filter((note) => knownOfFailover.includes(note))]
   const ofProject = changes.length === 0 ? [] : (deployment.request.project?.concerns ?? [])
   const concerns = [
     ...ofProject.map((text): Concern => ({ kind: 'project', subject: stack ?? '', text })),
@@ -118,7 +124,7 @@ export async function planDeployment(
       changes,
       errors,
       concerns,
-      ...remarks,
+      ...withNotes(remarks, allNotes, routine),
       ...(snapshot && { snapshot }),
       ...(Object.keys(volumeNodes).length > 0 && { volumeNodes }),
     },

@@ -43,6 +43,8 @@ export interface Rollback {
   /** Names of the stack's services that must not be updated, also not for new content of their files. */
   untouched: string[]
   notes: string[]
+  /** The `notes` about what every rollback does. */
+  routineNotes?: string[]
   errors: string[]
 }
 
@@ -94,6 +96,7 @@ class RollbackPlanner {
   private readonly request: ChangeRequest
   private readonly untouched: string[] = []
   private readonly notes = new Set<string>()
+  private readonly routineNotes: string[] = []
   private readonly errors = new Set<string>()
   private readonly deadEnds: string[] = []
   private readonly number: number
@@ -116,7 +119,13 @@ class RollbackPlanner {
       yield* this.restoreServices()
       this.reportDeadEnds()
     }
-    return { request: this.request, untouched: this.untouched, notes: [...this.notes], errors: [...this.errors] }
+    const { request, untouched, routineNotes } = this
+    return { request, untouched, notes: [...this.notes], routineNotes, errors: [...this.errors] }
+  }
+
+  private noteRoutine(note: string): void {
+    this.notes.add(note)
+    this.routineNotes.push(note)
   }
 
   /** Files that were added since stay. So does one that is somebody else's by now. */
@@ -235,9 +244,9 @@ class RollbackPlanner {
     if (service && service.spec.mode.kind !== spec.mode.kind) this.request.removedServices.push(name)
     this.request.services.push(spec)
     const autoscale = autoscaleOf(spec)
-    if (service && autoscale?.min === 0 && isAsleep(service.spec)) this.notes.add(`${name} stays asleep`)
-    else if (service && autoscale) this.notes.add(`${name} keeps its current replicas, within its autoscaling limits`)
-    if (spec.before?.preStart.length) this.notes.add(`${name} starts without its pre_start`)
+    if (service && autoscale?.min === 0 && isAsleep(service.spec)) this.noteRoutine(`${name} stays asleep`)
+    else if (service && autoscale) this.noteRoutine(`${name} keeps its current replicas, within its autoscaling limits`)
+    if (spec.before?.preStart.length) this.noteRoutine(`${name} starts without its pre_start`)
   }
 
   /** Networks are found by name if they were made again. One that a deployment has pruned is made again now. */

@@ -1,7 +1,7 @@
 import { invalid, messageOf } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { autoscaleWarningsOf } from '#model/services/autoscale-warnings.js'
-import type { AppliedChange, ApplyResult, ChangeRequest } from '#model/stacks/change-plan.js'
+import { withNotes, type AppliedChange, type ApplyResult, type ChangeRequest } from '#model/stacks/change-plan.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { ServiceId } from '#model/ids.js'
@@ -44,6 +44,7 @@ import { hasDefaults, turnOnDefaults } from '../stacks/rules/defaults.js'
 import { membersOf } from '../stacks/rules/members.js'
 import { noteLateBackup } from '../stack-copies/rules/backup-summary.js'
 import { noteMissingBackups } from '../stack-copies/rules/missing-backups.js'
+import { findBackupPlace } from '../stack-copies/rules/place.js'
 import { findObstacle, listSteeringNotes } from '../stacks/steering.js'
 import { withFileIds } from '../store/resolve.js'
 import type { Steps } from '../store/steps.js'
@@ -137,19 +138,32 @@ export function* writeChanges(
     recordInputs(tx, stack, request, origin.isRestore)
     recordReading(tx, stack, request.reading)
   }
-  const notes = [
-    ...(rollback?.notes ?? []),
-    ...(outcome.notes ?? []),
-    ...listSteeringNotes(tx, request),
-    ...ofVolumes.notes,
-    ...describeLeftBehind(tx.base, tx, request),
-    // A plain `stack deploy` prints what Docker's does, unless it takes over a project.
-    ...(isFile && (hasDefaults(tx, stack) || request.firstTasks?.length)
+  const ofData = [...ofVolumes.notes, ...describeLeftBehind(tx.base, tx, request)]
+  // A plain `stack deploy` prints what Docker's does, unless it takes over a project.
+  const unsaved =
+    isFile && (hasDefaults(tx, stack) || request.firstTasks?.length)
       ? noteMissingBackups(tx.base, tx, stack, !hasDefaults(tx.base, stack), origin.nowMs)
-      : []),
-    ...(isFile && hasDefaults(tx, stack) ? noteLateBackup(tx, stack, origin.nowMs) : []),
-  ]
-  const said = { ...remarks, ...(notes.length > 0 && { notes }) }
+      : []
+  // A deployment ends with the stack's open problems, of which a late backup is one.
+  const ofLateBackup = isFile && hasDefaults(tx, stack) ? noteLateBackup(tx, stack, origin.nowMs) : []
+  const bringsData =
+    Boolean(request.firstTasks?.length) ||
+    deployment.presentVolumes.length > 0 ||
+    Object.keys(request.filledVolumes ?? {}).length > 0
+  // A stack that starts empty has nothing to lose yet, and `status` says that it has no backup.
+  const isSetupDue = isNew && !bringsData && !findBackupPlace(tx)
+  const known =
+    unsaved.length > 0 && !isNew ? noteMissingBackups(tx.base, tx.base, stack ?? '', false, origin.nowMs) : []
+  const said = withNotes(
+    { ...remarks },
+    [...(outcome.notes ?? []), ...listSteeringNotes(tx, request), ...ofData, ...unsaved, ...ofLateBackup],
+    [
+      ...(rollback?.routineNotes ?? []),
+      ...ofData,
+      ...unsaved.filter((note) => isSetupDue || known.includes(note)),
+      ...ofLateBackup,
+    ],
+  )
   return { ...outcome, risks, ...said, ...(revision !== undefined && { revision }) }
 }
 

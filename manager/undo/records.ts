@@ -1,6 +1,6 @@
 /* The leader records facts about a failed deployment, because users may look only after its rollback. */
 import { isHelperJob } from '#model/jobs/helper-job.js'
-import { chainOf, outputOf, shortened, taskIdOf, type Failure } from '#model/monitoring/failure.js'
+import { keptLogOf, taskIdOf, withLog, type Failure } from '#model/monitoring/failure.js'
 import { failureMessage, messageFields } from '#model/monitoring/failure-message.js'
 import { failureOfUpdate } from '#model/monitoring/failure-of.js'
 import { ask, canAnswer } from '#model/questions/question.js'
@@ -37,15 +37,13 @@ export async function rescueOutput(
   const task = view.get('task', taskIdOf(failure) ?? '')
   const [spec, containerId] = [view.get('service', task?.serviceId ?? '')?.spec, task?.status.container?.containerId]
   if (!failure || !task || !spec || containerId === undefined) return undefined
-  if (outputOf(failure) !== undefined || chainOf(failure).at(-1)?.kind !== 'exited') return undefined
+  if (keptLogOf(failure) !== undefined) return undefined
   const isRemoved = changes.some(
     ({ kind, name, action }) => kind === 'service' && name === spec.name && action === 'remove',
   )
   if (!(isRemoved || isHelperJob(spec)) || !canAnswer(view.get('node', task.nodeId))) return undefined
   const output = await ask(deps, task.nodeId, questions.lastOutput, containerId).catch(() => '')
-  const withOutput = (one: Failure): Failure =>
-    one.cause ? { ...one, cause: withOutput(one.cause) } : shortened({ ...one, output })
-  return output === '' ? undefined : withOutput(failure)
+  return output === '' ? undefined : withLog(failure, output)
 }
 
 /**

@@ -171,9 +171,12 @@ describe('a task with routes', () => {
     await listen('127.0.0.1', 80)
     await listen('::1', 80)
     const { started, reasonAfter } = await start()
-    assert.match((await reasonAfter(599_000)) ?? '', /listens only on 127\.0\.0\.1 and ::1, .* listen on 0\.0\.0\.0$/)
+    assert.match((await reasonAfter(599_000)) ?? '', /listens only on 127\.0\.0\.1 and ::1, .* cannot reach it$/)
     nowMs += 1_000
-    await assert.rejects(started, /port 80 has not opened in 10 minutes: the program listens only on/)
+    await assert.rejects(
+      started,
+      /port 80 has not opened in 10 minutes: the program listens only on .* listen on 0\.0\.0\.0/,
+    )
     assert.equal(engine.find(name).state.Running, false)
   })
 
@@ -182,7 +185,7 @@ describe('a task with routes', () => {
     await listen('0.0.0.0', 3000)
     await listen('127.0.0.11', 53)
     const { started, reasonAfter } = await start()
-    assert.match((await reasonAfter(5_000)) ?? '', /^waiting for port 80: the program listens on 3000: correct/)
+    assert.equal(await reasonAfter(5_000), 'waiting for port 80: the program listens on 3000')
     route('a.test=3000')
     await started
   })
@@ -292,7 +295,8 @@ describe('a task with routes', () => {
       const { controller, started, reasonAfter } = await start(byPort())
       assert.match((await reasonAfter(19_000)) ?? '', /^waiting for port 80: the program listens only on 127\.0\.0\.1/)
       assert.match((await reasonAfter(3_600_000)) ?? '', /^port 80 has not opened in 20 s: .* listen on 0\.0\.0\.0$/)
-      assert.equal((await controller.observe()).failure?.kind, 'not-ready')
+      const { kind, detail = '' } = (await controller.observe()).failure ?? {}
+      assert.deepEqual([kind, detail.endsWith('cannot reach it')], ['not-ready', true])
       await listen(taskAddress, 80)
       await started
       assert.equal((await controller.observe()).err, '')

@@ -111,10 +111,12 @@ async function askUntilGood(
     const lateMs = !wrong ? lateAfterMs(task, patience.update) : isError(reply) ? errorsMaxMs : wrongAnswersMaxMs
     if (waitedMs >= lateMs)
       onProblem(
-        `${page.title} still ${describeReply(reply)} after ${(isOver ? wrongAnswersMaxMs : lateMs) / 1e3} s${remark}. ` +
-          `If that is intended, set the label ${serviceSettings.expectsErrors.label}=true`,
+        `${page.title} still ${describeReply(reply)} after ${(isOver ? wrongAnswersMaxMs : lateMs) / 1e3} s${remark}`,
         true,
-        isOver ? page.name : undefined,
+        {
+          remedy: `If that is intended, set the label ${serviceSettings.expectsErrors.label}=true`,
+          ...(isOver && { name: page.name }),
+        },
       )
     else if (waitedMs >= explainAfterMs) onProblem(`waiting for ${page.title}: it ${describeReply(reply)}`)
     await delay(clock, Math.min(Math.max(waitedMs * pauseShare, pauseMinMs), pauseMaxMs), signal)

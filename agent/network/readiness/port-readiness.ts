@@ -5,6 +5,7 @@ import { readTcpSockets, TcpState, type TcpSocket } from '#engine/kernel/tcp-soc
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { httpAddressOf } from '#model/http/http-network.js'
 import { httpLabel } from '#model/http/http-route.js'
+import type { Failure } from '#model/monitoring/failure.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { mayEnd } from '#model/services/restart-policy.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
@@ -22,8 +23,8 @@ export interface PortReadinessDeps {
 export interface PortWait {
   /** Returns the task's container, and throws if the wait has to end. */
   inspect: () => Promise<ContainerInspectResponse>
-  /** `isLate` says that the wait has lasted too long. It goes on unless this throws. `wrongPage` rules out a slow start. */
-  onProblem: (text: string, isLate?: boolean, wrongPage?: string) => void
+  /** `isLate` says that the wait has lasted too long. It goes on unless this throws. The `name` of a page rules out a slow start. */
+  onProblem: (text: string, isLate?: boolean, more?: Pick<Failure, 'name' | 'remedy'>) => void
   signal: AbortSignal
 }
 
@@ -86,14 +87,12 @@ export async function waitUntilAnswering(
       const { port, neededBy, waitMs } = awaited
       const waitedMs = nowMs - fromMs
       if (port !== undefined && neededBy) {
-        const cause = explainClosedPort(port, listeners, portUsers[neededBy])
-        const wayOut = hidden.includes(port)
-          ? ''
-          : neededBy === 'route'
-            ? `. ${withMoreTime}`
-            : `. ${withMoreTime}. ${withoutWait}`
+        const { cause, remedy: ofCause } = explainClosedPort(port, listeners, portUsers[neededBy])
+        const waysOut = hidden.includes(port) ? [] : neededBy === 'route' ? [withMoreTime] : [withMoreTime, withoutWait]
+        const remedy = [ofCause ?? [], waysOut].flat().join('. ')
         const limitMs = lateAfterMs(task, waitMs)
-        if (waitedMs >= limitMs) onProblem(`port ${port} has not opened in ${limitMs / 1e3} s: ${cause}${wayOut}`, true)
+        if (waitedMs >= limitMs)
+          onProblem(`port ${port} has not opened in ${limitMs / 1e3} s: ${cause}`, true, remedy ? { remedy } : {})
         else if (waitedMs >= explainAfterMs) onProblem(`waiting for port ${port}: ${cause}`)
       } else if (waitedMs >= waitMs) return describeListeners(listeners)
     }

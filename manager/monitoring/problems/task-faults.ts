@@ -207,9 +207,15 @@ function troubleOf(facts: ServiceFacts, slot: Slot, isServing: boolean): Trouble
     return { kind: 'waiting', ...explain(facts, current, failure), remedy: describeRemedy(wait) ?? usual, isPassing }
   }
   if (wait) {
-    const failure: Failure = { ...failureOfTask(current), ...(wait.kind === 'obstacle' && { kind: 'not-ready' }) }
-    const remedy = `${logsRemedy(name)} The task keeps running, and may still become ready.`
     const isPassing = (isServing || !wasDown) && ageMs < startMaxMs
+    const { remedy: ofProgram, ...state } = failureOfTask(current)
+    const failure: Failure = {
+      ...state,
+      ...(wait.kind === 'obstacle' && { kind: 'not-ready' }),
+      // Until then, the program may only be starting.
+      ...(!isPassing && ofProgram !== undefined && { remedy: ofProgram }),
+    }
+    const remedy = `${logsRemedy(name)} The task keeps running, and may still become ready.`
     return { kind: 'waiting', ...explain(facts, current, failure), remedy, isPassing }
   }
   const last = slot.find((task) => hasEndedByItself(task) && task.specVersion === current.specVersion)

@@ -16,7 +16,14 @@ import { siteName, type Site } from '#model/monitoring/site.js'
 import { NodeState, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { matches, parseConstraints } from '#model/services/constraint.js'
-import { encodeProof, proofFields, type Judged, type Proof, type StackVerdict } from '#model/stacks/proof.js'
+import {
+  encodeProof,
+  noDataChecked,
+  proofFields,
+  type Judged,
+  type Proof,
+  type StackVerdict,
+} from '#model/stacks/proof.js'
 import type { RevisionOutcome } from '#model/stacks/stack-history.js'
 import { isFailure, TaskState } from '#model/task-state.js'
 import { reportLooseRecovery } from './loose-data.js'
@@ -144,7 +151,12 @@ function reportVerdicts(tx: ReadTx, stack: RecoveredStack, readVerdict: ReadVerd
 
 /** No other function says that a stack runs. */
 function reportRunning([proof, ...others]: readonly Proof[], Sites: Site[]): StackState {
-  return { State: 'running', Waits: [], Sites, ...(proof && others.length === 0 && { Proof: encodeProof(proof) }) }
+  return {
+    State: 'running',
+    Waits: [],
+    Sites,
+    ...(proof && others.length === 0 && { Proof: encodeProof(proof, noDataChecked) }),
+  }
 }
 
 /** What a new host lacks. The errors of tasks name neither the label of a constraint nor the platform of an image. */

@@ -43,6 +43,9 @@ export function findFailedDeployment(tx: ReadTx, stack: string): FailedDeploymen
     rollback,
     ...(dataTarget !== undefined && { dataTarget }),
     ...(target !== undefined && { target }),
+    ...(hasNeverWorked(tx.get('stack', stack)?.revisions.find(({ number }) => number === target)) && {
+      hasTargetFailed: true,
+    }),
     reason,
     services: services.sort((a, b) => (a.name < b.name ? -1 : 1)),
   }
@@ -89,4 +92,9 @@ function describeService(
     version: isSameRevision(earlier, failed) ? 'same' : other ? 'both' : version,
     state: running.length === 0 ? 'down' : ofRunning,
   }
+}
+
+/** The fault of a host or a certificate says nothing against a version. */
+function hasNeverWorked(revision: StoredRevision | undefined): boolean {
+  return revision?.outcome === 'failed' && !revision.hasWorked && revision.faultOrigin !== 'outside'
 }

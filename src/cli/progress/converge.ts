@@ -6,7 +6,7 @@ import { describeFaultOrigin } from '#model/stacks/proof.js'
 import type { Context } from '../context.js'
 import { errorText, ExitError } from '../errors.js'
 import { escapeInLines } from '../terminal-text.js'
-import { FoldingLines } from './folding-lines.js'
+import { openBriefLines } from './brief-lines.js'
 import { Follower, type FollowedChange, type FollowOptions } from './follower.js'
 import { ProgressLines } from './lines.js'
 import { Rounds } from './rounds.js'
@@ -28,8 +28,8 @@ export interface WaitOptions extends Omit<WaitFlags, 'detach'>, Partial<FollowOp
   isUndone?: boolean
   /** A revision that has failed although its tasks have run ends the wait without an error, because the caller reports it. */
   acceptsRun?: boolean
-  /** On a terminal, the progress leaves the screen with the verdicts, because the caller sums them up. */
-  folds?: boolean
+  /** The caller sums up the verdicts, so only a long wait leaves lines of progress. Without it, they are Docker's. */
+  isBrief?: boolean
 }
 
 /**
@@ -83,7 +83,6 @@ export async function warnAndFollow(
 class Wait {
   private readonly context: Context
   private readonly lines: ProgressLines
-  private readonly folding: FoldingLines | undefined
   private readonly rounds: Rounds
   private readonly slowStarts: SlowStarts
   private readonly followers: Follower[]
@@ -99,12 +98,11 @@ class Wait {
   ) {
     const { quiet, wantsRollback = false, awaitsCanary = true, isSummary = changes.length > 1 } = options
     this.isSummary = isSummary
-    const { stdout, stderr } = outer
-    const folding = options.folds && stdout.isTTY && !quiet ? new FoldingLines(stdout) : undefined
-    const context = folding ? (Object.create(outer, { stderr: { value: folding.above(stderr) } }) as Context) : outer
+    const { lines, context } = options.isBrief
+      ? openBriefLines(outer, quiet)
+      : { lines: new ProgressLines(quiet ? undefined : outer.stdout), context: outer }
     this.context = context
-    this.folding = folding
-    this.lines = folding ?? new ProgressLines(quiet ? undefined : stdout)
+    this.lines = lines
     this.rounds = new Rounds(
       context,
       changes.map(({ ref }) => ref),
@@ -122,6 +120,7 @@ class Wait {
     for (; !this.isEnded; await this.rounds.wait()) {
       try {
         if (await this.runRound()) break
+        if (!this.isEnded) this.lines.endRound()
         answeredAtMs = clock.monotonicMs()
       } catch (thrown) {
         if (!lastingErrors.has(kindOf(thrown)) && clock.monotonicMs() - answeredAtMs < silenceMaxMs) continue
@@ -147,6 +146,8 @@ class Wait {
 
   private showCount(): void {
     if (!this.isSummary || this.isEnded || this.followers.length === 0) return
+    // Without a terminal, a brief line names a service, and counts the others.
+    if (this.options.isBrief && !this.context.stdout.isTTY) return
     const done = this.followers.filter(({ result }) => result && result.failure === undefined).length
     this.lines.show({ id: 'overall progress', text: `${done} out of ${this.followers.length} services` })
   }
@@ -187,17 +188,17 @@ class Wait {
     if (this.revisionWait?.message !== message) this.revisionWait = { message, showAtMs: nowMs + waitedMinMs }
     if (message === '' || nowMs < this.revisionWait.showAtMs) return
     this.revisionWait.showAtMs = Infinity
-    this.lines.show({ text: `Still in progress: ${message}`, transient: 'hint' })
+    this.lines.show({ id: 'Still in progress', text: message })
   }
 
   /** Prints how the services have ended, in their order, and returns the texts of all failures. */
   end(isOver: boolean): string[] {
     this.isEnded = true
     this.slowStarts.end()
-    if (isOver) this.folding?.fold()
-    else this.folding?.end()
+    if (isOver) this.lines.fold()
+    else if (this.options.isBrief) this.lines.end()
     const results = this.followers.flatMap(({ result }) => result ?? [])
-    const texts = results.flatMap(({ text, verified }) => text ?? (this.folding ? undefined : verified) ?? [])
+    const texts = results.flatMap(({ text, verified }) => text ?? (this.options.isBrief ? undefined : verified) ?? [])
     if (this.failures.length === 0) for (const text of texts) this.lines.show({ text })
     for (const { warning } of results) if (warning) this.context.stderr.write(escapeInLines(`${warning}\n`))
     return [...results.flatMap(({ failure }) => failure ?? []), ...this.failures]

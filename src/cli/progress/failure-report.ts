@@ -1,7 +1,7 @@
 import { plainLine } from '#base/plain-line.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
-import { chainOf, hasKind, isAboutTasks, outputOf, taskIdOf, type Failure } from '#model/monitoring/failure.js'
-import { failureOfTaskJson, failureOfUpdateJson } from '#model/engine-api/failures.js'
+import { hasKind, isAboutTasks, keptLogOf, outputOf, taskIdOf, type Failure } from '#model/monitoring/failure.js'
+import { failureOfTaskJson, failureOfUpdateJson, failureOfVerdictJson } from '#model/engine-api/failures.js'
 import {
   describeFailure,
   describeOutlook,
@@ -9,6 +9,8 @@ import {
   describeUpdateFailure,
   isUpdateFailure,
 } from '#model/monitoring/failure-text.js'
+import { searchedLinesMax } from '#model/monitoring/log-excerpt.js'
+import type { RevisionJson } from '#model/stacks/stack-history.js'
 import type { Context } from '../context.js'
 import { scopedName } from '../stack/names.js'
 import { Names } from '../task-table.js'
@@ -55,26 +57,53 @@ export async function describeSetback(context: Context, service: SwarmService, s
   ].join('\n')
 }
 
+/** The verdict on a revision, or on the stack as it is now. */
+type StackJudged = Pick<RevisionJson, 'Outcome' | 'Message' | 'Failure' | 'Sites' | 'EndedAt'>
+
 /** Reads the last output of a failed revision's task, in the form of `describeOutput`. The task may be gone by now. */
-export async function readOutput(context: Context, stack: string, failure: Failure | undefined): Promise<string[]> {
+export async function readOutput(context: Context, stack: string, judged: StackJudged | undefined): Promise<string[]> {
+  const failure = judged && failureOfVerdictJson(judged)
   if (!failure) return []
-  const { kind, output } = chainOf(failure).at(-1) ?? failure
-  // The leader keeps the end of the log of a service that its rollback removes.
-  if (kind === 'exited' && output) return section(logTitle, output.split('\n'))
-  const taskId = taskIdOf(failure)
-  const task = taskId === undefined ? undefined : await context.api.tasks.inspect(taskId).catch(() => undefined)
-  if (task || taskId === undefined || failure.service === undefined) return describeOutput(context, failure, task)
-  // A program that keeps crashing has pushed that task out of the history.
-  const later = await context.api.tasks.list({ service: [scopedName(stack, failure.service)] }).catch(() => [])
-  return describeOutput(context, failure, latestFailure(later))
+  const isKept = keptLogOf(failure) !== undefined
+  return describeOutput(context, failure, isKept ? undefined : await findLoggingTask(context, stack, failure, judged))
 }
+
+async function findLoggingTask(
+  { api }: Context,
+  stack: string,
+  failure: Failure,
+  { Sites: sites = [], EndedAt: endedAt }: StackJudged,
+): Promise<SwarmTask | undefined> {
+  const taskId = taskIdOf(failure)
+  const task = taskId === undefined ? undefined : await api.tasks.inspect(taskId).catch(() => undefined)
+  // A site with a cause fails because of a host, a proxy or a certificate, on which the program's log says nothing.
+  const isOfSite = failure.kind === 'site-fails' && sites.some(({ State, Cause }) => State === 'fails' && !Cause)
+  if (task || failure.service === undefined || (taskId === undefined && !isOfSite)) return task
+  const tasks = await api.tasks.list({ service: [scopedName(stack, failure.service)] }).catch(() => [])
+  // A program that keeps crashing has pushed that task out of the history.
+  if (!isOfSite) return latestFailure(tasks)
+  // The tasks that came after the verdict are those of a rollback.
+  const createdMs = ({ CreatedAt = '' }: SwarmTask): number => Date.parse(CreatedAt)
+  const judgedMs = endedAt === undefined ? Infinity : Date.parse(endedAt)
+  return tasks
+    .filter((one) => hasContainer(one) && createdMs(one) < judgedMs)
+    .toSorted((a, b) => createdMs(a) - createdMs(b))
+    .at(-1)
+}
+
+const hasContainer = ({ Status: status }: SwarmTask): boolean => Boolean(status?.ContainerStatus?.ContainerID)
 
 /** The output of a failed task and of its health check, as lines with headings. */
 async function describeOutput(context: Context, failure: Failure, task: SwarmTask | undefined): Promise<string[]> {
+  const kept = keptLogOf(failure)
   // A task that never had a container has no log.
-  const log = task?.Status?.ContainerStatus?.ContainerID ? await readLastLines(context, task) : []
+  const log = task && hasContainer(task) ? await readLastLines(context, task, searchedLinesMax) : kept?.split('\n')
+  const output = outputOf(failure)
   const outputTitle = hasKind(failure, 'unhealthy') ? 'The output of its health check:' : 'The whole error:'
-  return [...section(outputTitle, outputOf(failure)?.split('\n') ?? []), ...section(logTitle, log)]
+  return [
+    ...section(outputTitle, output === undefined || output === kept ? [] : output.split('\n')),
+    ...(log?.length === 0 && output === undefined ? ['Its log is empty.'] : section(logTitle, log ?? [])),
+  ]
 }
 
 function describeStartFailure(service: SwarmService, failure: Failure, taskName: string | undefined): string {

@@ -47,8 +47,7 @@ export class FoldingLines extends ProgressLines {
     this.drawn = []
   }
 
-  /** Takes the progress off the screen. */
-  fold(): void {
+  override fold(): void {
     this.draw([])
     this.end()
   }

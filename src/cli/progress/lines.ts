@@ -13,8 +13,10 @@ export interface Progress {
   bar?: { current: number; total: number; counts?: string }
   /** A text without a name that is of use only while the command waits. */
   transient?: 'hint' | 'log'
-  /** For `FoldingLines`: the line may be left out if the screen is full. */
+  /** The command no longer waits for it, so brief progress may leave the line out. */
   isDone?: boolean
+  /** The text says how the user can end the wait, so brief progress prints it early, and once. */
+  hasRemedy?: boolean
 }
 
 /** On a narrower terminal, no bar is drawn. */
@@ -39,6 +41,12 @@ export class ProgressLines {
     this.ids.length = 0
     this.last.clear()
   }
+
+  /** Takes the progress off the screen, if these lines can do that. */
+  fold(): void {}
+
+  /** Call it when each line has the state of this moment. */
+  endRound(): void {}
 
   show({ id, text, bar, transient }: Progress): void {
     if (!this.out) return

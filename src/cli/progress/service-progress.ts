@@ -1,7 +1,8 @@
 import { listSome } from '#base/list-some.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
-import { failureOfUpdateJson } from '#model/engine-api/failures.js'
-import { describeFailure } from '#model/monitoring/failure-text.js'
+import { failureOfTaskJson, failureOfUpdateJson } from '#model/engine-api/failures.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { describeFailure, describeRemedy } from '#model/monitoring/failure-text.js'
 import { ProgressLines, type Progress } from './lines.js'
 import { failureText, isJob, isWaiting, isWanted, latestFailure, monitorMsOf } from './task-states.js'
 import { updaterFor, type Snapshot, type Updater } from './updater.js'
@@ -74,28 +75,42 @@ export class ServiceProgress {
     const ofSnapshot = service.Skep?.SnapshotWait
     if (ofSnapshot || this.hasAwaitedSnapshot) details.show({ id: 'snapshot', text: ofSnapshot ?? 'ended' })
     this.hasAwaitedSnapshot = Boolean(ofSnapshot)
-    this.showSummary(service, ofSnapshot ?? (awaited.length > 0 ? `waits for ${listSome(awaited)}` : step))
+    const obstacle = findObstacle(tasks)
+    const hasRemedy = obstacle !== undefined && describeRemedy(obstacle) !== undefined
+    const wait = ofSnapshot ?? (awaited.length > 0 ? `waits for ${listSome(awaited)}` : step)
+    this.showSummary(service, wait, { hasRemedy })
     return stableForMs
   }
 
   /** `verified` is the closing line for a service whose tasks run, and `word` ends its summary. */
   end(service: SwarmService, verified: string | undefined, word: string): void {
-    this.showSummary(service, word, word === 'done')
+    this.showSummary(service, word, { isDone: word !== 'running' })
     if (verified === undefined || isJob(service)) return
     this.details.show({ id: 'verify', text: verified })
     if (this.atEnd) this.details.show({ id: 'rollback', text: this.atEnd })
   }
 
-  private showSummary({ Spec: spec, ID: id = '' }: SwarmService, state: string, isDone = false): void {
+  private showSummary(
+    { Spec: spec, ID: id = '' }: SwarmService,
+    state: string,
+    marks: Pick<Progress, 'isDone' | 'hasRemedy'>,
+  ): void {
     const [name, text] = [spec?.Name ?? id, [this.details.count, state].filter(Boolean).join(', ')]
     this.summary = `${name}: ${text}`
-    if (this.isSummary) this.lines.show({ id: name, text, isDone })
+    if (this.isSummary) this.lines.show({ id: name, text, ...marks })
   }
+}
+
+function findObstacle(tasks: readonly SwarmTask[]): Failure | undefined {
+  const task = tasks.find(isWaiting)
+  return task && failureOfTaskJson(task)
 }
 
 /** What the tasks that do not run yet are waiting for. */
 function waitOf(tasks: readonly SwarmTask[]): string {
-  const waiting = tasks.find(isWaiting)?.Status?.Err
+  const failure = findObstacle(tasks)
+  // A program that is not ready may only be starting. If it fails, the report has the remedy.
+  const waiting = failure?.kind === 'not-ready' ? failure.detail : tasks.find(isWaiting)?.Status?.Err
   if (waiting) return waiting.replaceAll('\n', ' ')
   const states = new Set(tasks.filter(isWanted).map(({ Status }) => Status?.State))
   if (states.has('starting')) return 'waits until a task is ready'

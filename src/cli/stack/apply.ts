@@ -4,6 +4,7 @@ import { flag } from '#base/flags.js'
 import type { Changes } from '#client/plans.js'
 import { nothingChanged, type AppliedChangesJson, type ChangePlanJson } from '#model/stacks/change-plan.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { listNews } from '#model/stacks/plan-text.js'
 import type { Context } from '../context.js'
 import { planFlags } from '../plan-flags.js'
 import { followChanges, type WaitOptions } from '../progress/converge.js'
@@ -61,7 +62,7 @@ export function printChanges(
     const ofImage = isService && action !== 'unchanged' ? (unpinned.get(name) ?? []) : []
     for (const warning of [...warnings, ...ofImage]) stderr.write(`${warning}\n`)
   }
-  for (const note of applied.Notes ?? []) stderr.write(`${note}\n`)
+  for (const note of listNews(applied)) stderr.write(`${note}\n`)
 }
 
 /** What a deployment or rollback has left to wait for. */

@@ -1,3 +1,4 @@
+import { onAbort } from '#base/abort.js'
 import { must } from '#base/assert.js'
 import { delay } from '#base/clock.js'
 import { conflict, kindOf, unavailable } from '#base/errors.js'
@@ -6,6 +7,7 @@ import type { StackRestoreJson } from '#model/backups/restore-requests.js'
 import { hasRestoreEnded } from '#model/backups/stack-restore.js'
 import type { Context } from '../context.js'
 import { errorText } from '../errors.js'
+import { openBriefLines } from '../progress/brief-lines.js'
 import { endingSignals } from '../progress/converge.js'
 import { escapeInLines } from '../terminal-text.js'
 import { waitUntil } from '../wait-until.js'
@@ -22,22 +24,30 @@ export interface FollowOptions {
 
 /** Ctrl-C cancels a restore that has changed nothing yet. Other signals only end the command, as a lost connection does. */
 export async function followRestore(
-  context: Context,
+  outer: Context,
   stack: string,
   started: StackRestoreJson,
   { goesOn, quiet }: FollowOptions,
 ): Promise<StackRestoreJson> {
+  const { lines, context } = openBriefLines(outer, quiet)
+  // A command that stops waiting aborts the signal, and prints its reason at once.
+  using _onAbort = onAbort(context.signal, () => lines.fold())
+  using _progress = { [Symbol.dispose]: () => lines.fold() }
   const received: NodeJS.Signals[] = []
   using signals = context.takeSignals((signal) => {
     if (!endingSignals.includes(signal)) return
     received.push(signal)
     signals[Symbol.dispose]()
   })
-  let [present, shown] = [started, '']
+  const obstacles = new Set<string>()
+  let present = started
   while (!hasRestoreEnded(present.Phase)) {
-    const line = describeRestoreProgress(present)
-    if (line !== shown && line !== '' && !quiet) context.stdout.write(escapeInLines(`${line}\n`))
-    shown = line || shown
+    const text = describeRestoreProgress(present)
+    // An obstacle may need the user, so it stays on the screen, and comes at once.
+    if (present.Error !== '' && !obstacles.has(text)) lines.show({ text })
+    if (present.Error !== '') obstacles.add(text)
+    if (text !== '') lines.show({ id: stack, text })
+    lines.endRound()
     await delay(context.clock, pollMs, context.signal)
     const signal = received.pop()
     if (signal && !(signal === 'SIGINT' && (await tryToCancel(context, stack))))

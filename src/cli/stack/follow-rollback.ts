@@ -41,7 +41,7 @@ export async function followRollback(
   const deployed = { stack, specs: inStartOrder(specs, new Map()), applied, rollouts }
   if (flags.detach) return followStack(context, deployed, flags)
   try {
-    await followApplied(context, deployed, flags)
+    await followApplied(context, deployed, { ...flags, isBrief: true })
     const proof = await readProof(context, stack, applied.Revision)
     if (proof && !flags.quiet) context.stdout.write(`After the rollback, ${stack} has ${proof.Text}.\n`)
   } catch (thrown) {

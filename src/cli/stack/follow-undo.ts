@@ -1,6 +1,6 @@
 /** Waiting for a deployment that the leader rolls back if it fails. */
 import { delay } from '#base/clock.js'
-import { failureOfVerdictJson, describeRevisionMessage } from '#model/engine-api/failures.js'
+import { describeRevisionMessage } from '#model/engine-api/failures.js'
 import { describeLeftBehind, describeVerdict } from '#model/stacks/aftermath.js'
 import {
   describeChoices,
@@ -41,7 +41,7 @@ export async function followWithUndo(
   } catch (thrown) {
     if (own === undefined || !(thrown instanceof ExitError) || thrown.code !== 1) throw thrown
     const found = await waitForDecision(context, stack, own, endMs, flags.quiet === true)
-    const isShort = flags.folds === true && context.stderr.isTTY === true
+    const isShort = flags.isBrief === true && context.stderr.isTTY === true
     // The report on the services advises rollbacks of single services, which is right only if the leader makes none.
     const text = found?.FailedDeployment
       ? escapeInLines((await report(context, found, found.FailedDeployment, isShort)).join('\n'))
@@ -125,10 +125,10 @@ async function report(
   const hasUndoFailed = undo !== undefined && failed.Rollback === 'failed'
   const lines = [
     own && `The deployment of ${stack} failed: ${describeRevisionMessage(own)}`,
-    ...(await readOutput(context, stack, own && failureOfVerdictJson(own))),
+    ...(await readOutput(context, stack, own)),
     describeDecision(stack, failed),
     !isPending && describeVerdict(stack, aftermath),
-    ...(hasUndoFailed ? await readOutput(context, stack, failureOfVerdictJson(undo)) : []),
+    ...(hasUndoFailed ? await readOutput(context, stack, undo) : []),
     ...(isShort && failed.Services.length > listedServicesMax
       ? [describeLeftServices(failed) || 'All services run as before.']
       : listWhatRuns(failed)),

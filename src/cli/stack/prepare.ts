@@ -109,7 +109,7 @@ export async function prepareStack(
     : { file: named, decided: noPaths }
   const converted = file === named ? asWritten : convertFile(file, stack, options)
   const shipment = await shipPaths(context, stack, file, decided.paths)
-  const { headlines = [], asked } = (await shipment?.findConflicts(decided.data)) ?? {}
+  const { headlines = [], notes: ofConflicts = [], asked } = (await shipment?.findConflicts(decided.data)) ?? {}
   const paths = await PathPlan.make(context, { stack, folder: file.folder, isCopy: options.isCopy }, decided, asked)
   // Its bridges become networks of the swarm.
   await refuseMissingNetworks(context, converted.networks, project?.bridges.map(({ Name = '' }) => Name) ?? [])
@@ -164,7 +164,7 @@ export async function prepareStack(
       pullPolicy: file.services[shortName(stack, spec.Name ?? '')]?.pull_policy,
     }),
   )
-  const notes = [...(shipment?.notes ?? []), ...sharing.notes]
+  const notes = [...ofConflicts, ...(shipment?.notes ?? []), ...sharing.notes]
   if (options.hasDefaults) {
     notes.push(...applyComposeMeaning({ stack, isCopy: options.isCopy ?? false }, kept.file, targets))
     for (const data of [objects.secrets, objects.configs]) allowEmptyData(data)

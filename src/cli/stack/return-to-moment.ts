@@ -16,6 +16,7 @@ import type { WaitFlags } from '../progress/wait-flags.js'
 import { escapeInLines } from '../terminal-text.js'
 import { warnOfUnreachableSites } from '../unreachable-sites.js'
 import { confirm } from './consent.js'
+import { explainFailure } from './explain-failure.js'
 import { followRestore } from './follow-restore.js'
 
 export interface Return {
@@ -73,7 +74,10 @@ export async function returnToMoment(
   stdout.write(escapeInLines(describeWayBack(ended, stack)))
   if (ended.Phase === 'no-room' && !ended.FromSnapshot && stack === original)
     throw conflict(`${describeRestoreError(ended, stack)}\n${adviseMakingRoom(stack)}`)
-  if (ended.Phase !== 'done') throw conflict(describeRestoreError(ended, stack))
+  if (ended.Phase !== 'done') {
+    const explanation = ended.Revision > 0 ? await explainFailure(context, stack, ended.Revision) : undefined
+    throw conflict(describeRestoreError(ended, stack, explanation))
+  }
   stdout.write(escapeInLines(describeRestored(ended, stack)))
   await warnOfUnreachableSites(context, stack)
   if (copy !== undefined)

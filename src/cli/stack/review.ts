@@ -1,6 +1,6 @@
 import type { Changes } from '#client/plans.js'
 import { outdatedPlan, refusedChanges, type ChangePlanJson } from '#model/stacks/change-plan.js'
-import { headlineLines, listWarnings, planLines, planText } from '#model/stacks/plan-text.js'
+import { headlineLines, listWarnings, listNews, planLines, planText, withoutRoutine } from '#model/stacks/plan-text.js'
 import type { Context, OutputStream } from '../context.js'
 import { escapeInLines } from '../terminal-text.js'
 import { getConsent, hasTerminal, type ConsentOptions } from './consent.js'
@@ -95,7 +95,8 @@ const print = (out: OutputStream, lines: readonly string[]): unknown =>
 
 function printInFull({ stdout }: Context, plan: ChangePlanJson, { prefix }: PlanScope): void {
   const title = plan.RollbackTo === undefined ? [] : [`Rollback to revision ${plan.RollbackTo}:`]
-  print(stdout, [...title, ...planLines(plan, prefix), ...(plan.Notes ?? []).map((note) => `note: ${note}`)])
+  const lines = planLines(withoutRoutine(plan), prefix)
+  print(stdout, [...title, ...lines, ...listNews(plan).map((note) => `note: ${note}`)])
 }
 
 function printBriefly(
@@ -106,14 +107,13 @@ function printBriefly(
 ): void {
   const { notes } = brief.examine(plan.Changes.length > 0, replaced)
   const asks = plan.Concerns.length > 0
-  // Nobody is surprised by the network of a new stack.
-  const changes = plan.Changes.filter(({ Kind, Action }) => Kind !== 'network' || Action !== 'create')
+  const shown = withoutRoutine(plan)
   const isShort = context.stdout.isTTY && !asks
   const lines = [
-    ...planLines({ ...plan, Changes: isShort ? joinNewServices(changes) : changes }, prefix),
-    ...[...(plan.Notes ?? []), ...notes].map((note) => `note: ${note}`),
+    ...planLines(isShort ? { ...shown, Changes: joinNewServices(shown.Changes) } : shown, prefix),
+    ...[...listNews(plan), ...notes].map((note) => `note: ${note}`),
   ]
-  const warnings = [...listWarnings({ ...plan, Changes: changes }), ...notes].map((text) => `warning: ${text}`)
+  const warnings = [...listWarnings(shown), ...notes].map((text) => `warning: ${text}`)
   if (brief.quiet && !asks) print(context.stderr, [...headlineLines(plan), ...warnings])
   else print(context.stdout, [...(plan.Changes.length === 0 ? ['Nothing has changed.'] : []), ...lines])
 }

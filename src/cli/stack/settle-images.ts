@@ -112,10 +112,13 @@ export async function settleImages(
   for (const target of targets) Object.assign(target, await sentAuth(context, target.spec, withRegistryAuth))
 }
 
-/** Sentences about the services that get another image or base although their file names the same tag. */
+/**
+ * Sentences about the services with data that get another image or base although their file names the same tag. Any other
+ * service goes back unharmed if its new image fails, so its line of the plan says enough.
+ */
 export function describeMovedTags(stack: string, targets: readonly Target[]): string[] {
   const listImages = (spec: ServiceSpec | undefined): string[] => [imageOf(spec), ...listBases(spec)]
-  const moved = targets.flatMap(({ spec, present }) =>
+  const moved = targets.filter(writesData).flatMap(({ spec, present }) =>
     listImages(spec).flatMap((image) => {
       const tag = withoutDigest(image)
       const before = findTagged(listImages(present?.Spec), tag)
@@ -124,6 +127,13 @@ export function describeMovedTags(stack: string, targets: readonly Target[]): st
     }),
   )
   return [...groupBy(moved, ({ tag }) => tag)].map(
-    ([tag, some]) => `${listSome(some.map(({ name }) => name))} ${some.length > 1 ? 'get' : 'gets'} a newer ${tag}`,
+    ([tag, some]) =>
+      `a newer ${tag} starts on the data of ${listSome(some.map(({ name }) => name))}. A new major version may refuse that data, and stay down. To rule that out, name the version in the tag`,
   )
+}
+
+/** The file does not name a default volume, so the running service is asked. */
+function writesData({ present }: Target): boolean {
+  const mounts = present?.Spec?.TaskTemplate?.ContainerSpec?.Mounts ?? []
+  return mounts.some(({ Type, ReadOnly }) => !ReadOnly && Type !== 'tmpfs' && Type !== 'image')
 }

@@ -16,7 +16,6 @@ export function joinNewServices(changes: readonly Change[]): Change[] {
     Differences: [],
     Started: joined.reduce((sum, { Started }) => sum + Started, 0),
     WaitsFor: '',
-    Defaults: '',
     Warnings: joined.flatMap(({ Warnings }) => Warnings),
   }
   return changes.flatMap((change) => (change === first ? all : joined.includes(change) ? [] : change))

@@ -1,6 +1,5 @@
 import { kindOf } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
-import { failureOfVerdictJson } from '#model/engine-api/failures.js'
 import type { SourceJson } from '#model/stacks/source-requests.js'
 import { describeCommit, hasDrifted, restoreRemedy, retryRemedy, rollbackRemedy } from '#model/stacks/source-text.js'
 import { shortCommit } from '#model/stacks/stack-source.js'
@@ -110,7 +109,7 @@ async function reportOutcome(context: Context, stack: string, source: SourceJson
 /** The revision may be gone by now, and the reason is known without it. */
 async function readFailedOutput(context: Context, stack: string, number: number): Promise<string[]> {
   const revision = await context.api.stacks.revision(stack, number).catch(() => undefined)
-  return readOutput(context, stack, revision && failureOfVerdictJson(revision))
+  return readOutput(context, stack, revision)
 }
 
 /** Says which services are up, unless the whole stack has gone back and works, and how to return to a snapshot. */

@@ -1,5 +1,5 @@
 import { listSome } from '#base/list-some.js'
-import { describeProof, encodeProof, type ProofJson } from '../stacks/proof.js'
+import { encodeProof, noDataChecked, type ProofJson } from '../stacks/proof.js'
 import type { BackupDrill, DrillPhase, DrillResult } from './backup-drill.js'
 
 /** The answer of `/skep/v1/stacks/NAME/backup-test`. */
@@ -26,12 +26,12 @@ export interface DrillResultJson {
   HasLeftovers: boolean
 }
 
-function describeChecks({ checked, read }: DrillResult): string | undefined {
+function describeChecks({ checked, read }: DrillResult): string {
   const parts = [
     ...(checked.length > 0 ? [`the x-backup-check of ${listSome(checked)} has passed`] : []),
     ...(read.length > 0 ? [`the data of ${listSome(read)} was read`] : []),
   ]
-  return parts.join(', and ') || undefined
+  return parts.join(', and ') || noDataChecked
 }
 
 export function encodeDrill({ run, last, postponed, leftovers }: BackupDrill): DrillJson {
@@ -44,7 +44,7 @@ export function encodeDrill({ run, last, postponed, leftovers }: BackupDrill): D
       Backup: { ID: result.backupId, Time: new Date(result.backupTimeMs).toISOString() },
     }),
     ...(result.proof && {
-      Proof: { ...encodeProof(result.proof), Text: describeProof(result.proof, describeChecks(result)) },
+      Proof: encodeProof(result.proof, describeChecks(result)),
     }),
     Message: result.message,
     Output: result.output,

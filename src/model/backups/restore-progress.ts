@@ -49,14 +49,18 @@ export function describeWayBack({ Kept, ConsumesSnapshot, UndoMoment }: StackRes
     .join('')
 }
 
+/** For services that do not run, a caller may know the `cause` in better words, and have lines of `evidence`. */
 export function describeRestoreError(
   { Phase, Error: error, SiteError, Revision, Warning, Shortfall }: StackRestoreJson,
   stack: string,
+  { cause = error, evidence = [] }: { cause?: string; evidence?: readonly string[] } = {},
 ): string {
   if (Warning !== '') return `Stack ${stack} was not restored. ${asSentence(error)} ${asSentence(Warning)}`
   if (Shortfall !== undefined) return `Stack ${stack} was not restored. ${asSentence(error)} ${asSentence(Shortfall)}`
   if (Phase === 'cancelled') return `The restore of ${stack} was cancelled. ${nothingChanged}`
   if (Revision === 0) return `Stack ${stack} was not restored. ${asSentence(error)} ${nothingChanged}`
-  if (SiteError) return `The data of ${stack} is restored, but ${SiteError}\nSee "skep status ${stack}".`
-  return `The restored stack ${stack} does not run: ${error}\nSee "skep status ${stack}".`
+  const state = SiteError
+    ? `The data of ${stack} is restored, but ${SiteError}`
+    : `The restored stack ${stack} does not run: ${cause}`
+  return [state, ...evidence, `See "skep status ${stack}".`].join('\n')
 }

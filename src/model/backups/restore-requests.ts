@@ -1,6 +1,6 @@
 import type { Actor } from '../access/actor.js'
 import { describeRevisionFailure } from '../monitoring/failure-text.js'
-import { encodeProof, type ProofJson } from '../stacks/proof.js'
+import { encodeProof, noDataChecked, type ProofJson } from '../stacks/proof.js'
 import type { BackupPlace } from './backup-place.js'
 import { showSource } from './layer-source.js'
 import { isFromSnapshot } from './restore-kind.js'
@@ -155,7 +155,7 @@ export function encodeRestore(restore: StackRestore): StackRestoreJson {
     ...(restore.backupTimeMs > 0 && { Time: new Date(restore.backupTimeMs).toISOString() }),
     Phase: restore.phase,
     Error: restore.error,
-    ...(restore.proof && { Proof: encodeProof(restore.proof) }),
+    ...(restore.proof && { Proof: encodeProof(restore.proof, noDataChecked) }),
     ...(restore.failure?.kind === 'site-fails' && { SiteError: describeRevisionFailure(restore.failure) }),
     Warning: describeHalfRestored(restore) ?? '',
     ...(isInPlace && restore.shortfall !== undefined && { Shortfall: restore.shortfall }),

@@ -13,6 +13,8 @@ export interface FailureJson {
   Detail?: string
   /** Viewers do not get it. */
   Output?: string
+  /** The end of the log of a task that a rollback has removed. Viewers do not get it. */
+  Log?: string
   Remedy?: string
   Alternatives?: string
   Refusal?: string
@@ -32,6 +34,7 @@ const jsonNames = Object.entries({
   count: 'Count',
   detail: 'Detail',
   output: 'Output',
+  log: 'Log',
   remedy: 'Remedy',
   alternatives: 'Alternatives',
   refusal: 'Refusal',

@@ -42,7 +42,7 @@ export function describeFailure(failure: Failure, who: string, task?: string): s
     case 'obstacle':
       return `${subject} cannot start. ${asSentence(detail)}`
     case 'not-ready':
-      return `${subject} is not ready. ${asSentence(detail)}`
+      return join(`${subject} is not ready.`, asSentence(detail), failure.remedy && asSentence(failure.remedy))
     case 'dependencies':
     case 'waiting':
       return endSentence(`${subject} ${detail}`)
@@ -145,9 +145,9 @@ export function describeOutlook({ kind, count }: Failure): string {
   return kind === 'blocked' ? 'It will start when the cause is fixed.' : ''
 }
 
-/** Returns the failure's own remedy, or else the first remedy among its causes. */
-export function describeRemedy({ remedy, cause }: Failure): string | undefined {
-  return remedy ? asSentence(remedy) : cause && describeRemedy(cause)
+/** Returns the failure's own remedy, or else the first remedy among its causes. It skips those that `describeFailure` has. */
+export function describeRemedy({ kind, remedy, cause }: Failure): string | undefined {
+  return remedy && kind !== 'not-ready' ? asSentence(remedy) : cause && describeRemedy(cause)
 }
 
 function describeDataNode({ kind, name = '', nodeName, detail = '', cause }: Failure): string {

@@ -124,6 +124,8 @@ export interface Failure {
   detail?: string
   /** It may hold secrets, so neither viewers nor alerts get it. */
   output?: string
+  /** The end of the log of a task that a rollback removes. It is as private as `output`, which has it for `exited`. */
+  log?: string
   remedy?: string
   /** Further ways out, which lose data. They are not to be followed in a hurry, so only the task's error has them. */
   alternatives?: string
@@ -139,6 +141,8 @@ export interface Failure {
 const keptLengthMax = 500
 /** The start of an output names a hook and its command. */
 const keptStartLength = 100
+/** One line of a log in JSON may have 500 characters. */
+const keptLogLengthMax = 2_000
 
 /** The failure and its causes, the outermost first. */
 export function chainOf(failure: Failure | undefined): Failure[] {
@@ -164,7 +168,7 @@ export const isAboutTasks = ({ kind }: Failure): boolean =>
   kind === 'unscheduled' || kind === 'blocked' || kind === 'not-restarted' || kind === 'restarting'
 
 /** The failure as viewers, events and alerts get it. */
-export function withoutOutput({ output: _, ...failure }: Failure): Failure {
+export function withoutOutput({ output: _, log: _log, ...failure }: Failure): Failure {
   const { detail, cause } = failure
   return {
     ...failure,
@@ -191,4 +195,18 @@ function cutMiddle(output: string): string {
   const characters = [...output]
   if (characters.length <= keptLengthMax) return output
   return characters.toSpliced(keptStartLength, characters.length - keptLengthMax + 1, '…').join('')
+}
+
+/** The end of the failed task's log, if the leader has kept it. */
+export function keptLogOf(failure: Failure): string | undefined {
+  const { kind, output, log } = chainOf(failure).at(-1) ?? failure
+  return kind === 'exited' ? output : log
+}
+
+/** Keeps the end of the failed task's log, which has the errors. */
+export function withLog(failure: Failure, log: string): Failure {
+  if (failure.cause) return { ...failure, cause: withLog(failure.cause, log) }
+  const characters = [...log]
+  const end = characters.length > keptLogLengthMax ? `…${characters.slice(1 - keptLogLengthMax).join('')}` : log
+  return { ...failure, [failure.kind === 'exited' ? 'output' : 'log']: end }
 }

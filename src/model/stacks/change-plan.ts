@@ -94,6 +94,17 @@ export interface StackRemarks {
   rollbackTo?: number
   /** Sentences about what a rollback leaves as it is, about a new hold, and about the stack's lifetime. */
   notes?: string[]
+  /** The `notes` that ask for no action, or that an earlier deployment has shown. Only `--plan` prints them. */
+  routineNotes?: string[]
+}
+
+/** Returns the remarks with further notes, of which `routine` ask for no action. */
+export function withNotes<T extends StackRemarks>(remarks: T, notes: string[], routine: string[] = []): T {
+  return {
+    ...remarks,
+    ...(notes.length > 0 && { notes: [...(remarks.notes ?? []), ...notes] }),
+    ...(routine.length > 0 && { routineNotes: [...(remarks.routineNotes ?? []), ...routine] }),
+  }
 }
 
 /** All changes of a request were made, or none because of the errors. */
@@ -177,7 +188,7 @@ export interface ChangePlanJson extends Capitalized<Omit<ChangePlan, 'changes' |
   /** With any of these, the changes are applied only together with this plan's ID. */
   Concerns: ConcernJson[]
   Snapshot?: Capitalized<PlannedSnapshot>
-  /** What a user would not expect of the deployment, which is shown first. Only the command adds these. */
+  /** Changes that may take a service down or replace its files, which are shown first. Only the command adds these. */
   Headlines?: string[]
 }
 

@@ -27,6 +27,8 @@ export interface FailedDeployment {
   rollback: RollbackState
   /** The revision to go back to. Absent if none has worked. */
   target?: number
+  /** Set if the tasks of the target have run, but the stack did not work then either. Nobody advises such a rollback. */
+  hasTargetFailed?: boolean
   /** Set if a snapshot has data that the deployment may have changed, and leads back to this revision. */
   dataTarget?: number
   /** Sentences that say why services have not gone back. Empty if all have. */
@@ -40,6 +42,8 @@ export interface FailedDeploymentJson {
   Revision: number
   Rollback: 'pending' | 'completed' | 'failed' | 'none'
   Target?: number
+  /** Set if the stack has never worked in that revision. */
+  HasTargetFailed?: boolean
   DataTarget?: number
   Reason: string
   Services: {
@@ -54,6 +58,7 @@ export function encodeFailedDeployment(failed: FailedDeployment): FailedDeployme
     Revision: failed.revision,
     Rollback: failed.rollback,
     ...(failed.target !== undefined && { Target: failed.target }),
+    ...(failed.hasTargetFailed && { HasTargetFailed: true }),
     ...(failed.dataTarget !== undefined && { DataTarget: failed.dataTarget }),
     Reason: failed.reason,
     Services: failed.services.map(({ name, version, state }) => ({ Name: name, Version: version, State: state })),
@@ -91,7 +96,8 @@ export function describeChoices(
   aftermath: AftermathJson | undefined,
 ): string {
   if (failed?.Rollback === 'pending' || aftermath?.Verdict?.Outcome === 'running') return ''
-  const { Reason: reason = '', Target: target } = failed ?? {}
+  const reason = failed?.Reason ?? ''
+  const target = failed?.HasTargetFailed ? undefined : failed?.Target
   const snapshot = aftermath?.Snapshot
   const withData =
     snapshot &&

@@ -30,23 +30,37 @@ export function planText(plan: ChangePlanJson, prefix = ''): string {
 /** The changes, warnings and errors of `planText`, without the concerns. */
 export function planLines(plan: ChangePlanJson, prefix: string): string[] {
   const { Changes: changes, Errors: errors, Snapshot: snapshot } = plan
-  // Only at the start of a name: the stack `shop` may have a service `shop_db`, or the image `me/shop_db`.
-  const stripPrefix = (text: string): string =>
-    text.replaceAll(prefix, (found, at: number) => (/[\w./-]/.test(text.charAt(at - 1)) ? found : ''))
   return [
     ...headlineLines(plan),
     ...changes.flatMap((change) => [
-      changeLine(change, stripPrefix),
+      changeLine(change, (text) => stripPrefix(text, prefix)),
       ...(change.Defaults ? [`  defaults: ${change.Defaults}`] : []),
     ]),
     ...listWarnings(plan).map((warning) => `warning: ${warning}`),
     ...(snapshot?.Extent === 'whole' ? [`note: ${snapshot.Text}`] : []),
-    ...errors.map((error) => stripPrefix(`error: ${error}`)),
+    ...errors.map((error) => stripPrefix(`error: ${error}`, prefix)),
   ]
 }
 
+/** Only at the start of a name: the stack `shop` may have a service `shop_db`, or the image `me/shop_db`. */
+export function stripPrefix(text: string, prefix: string): string {
+  return text.replaceAll(prefix, (found, at: number) => (/[\w./-]/.test(text.charAt(at - 1)) ? found : ''))
+}
+
+/** The notes that a command prints without `--plan`. */
+export function listNews({ Notes = [], RoutineNotes = [] }: Pick<ChangePlanJson, 'Notes' | 'RoutineNotes'>): string[] {
+  return Notes.filter((note) => !RoutineNotes.includes(note))
+}
+
+/** The plan without the things that skep always does, such as its defaults and its snapshot. Only `--plan` shows those. */
+export function withoutRoutine({ Snapshot: _, ...plan }: ChangePlanJson): ChangePlanJson {
+  // Nobody is surprised by the network of a new stack.
+  const changes = plan.Changes.filter(({ Kind, Action }) => Kind !== 'network' || Action !== 'create')
+  return { ...plan, Changes: changes.map(({ Defaults: _defaults, ...change }) => change), Notes: listNews(plan) }
+}
+
 export function headlineLines({ Headlines: headlines = [] }: Pick<ChangePlanJson, 'Headlines'>): string[] {
-  return headlines.map((text) => `attention: ${text}`)
+  return headlines.map((text) => `ATTENTION: ${text}`)
 }
 
 export function concernLines({ Concerns: concerns }: Pick<ChangePlanJson, 'Concerns'>): string[] {

@@ -53,7 +53,7 @@ export type StackVerdict =
 export type FaultOrigin = 'earlier' | 'outside' | 'unknown'
 
 export interface ProofJson {
-  /** Such as `started, and its site answers; no data was checked`. */
+  /** Such as `started, and its site answers`. That of a test or restore also says whether data was checked. */
   Text: string
   /** How many routes and published ports the stack has. */
   Sites: number
@@ -114,21 +114,30 @@ export function sitesOf({ sites }: Findings): Site[] {
   }))
 }
 
-/** `started, and its site answers; no data was checked`. A caller that has checked data says so with `data`. */
-export function describeProof(proof: Proof, data = 'no data was checked'): string {
-  const { count, answering, isUnasked, sites } = proof
-  if (proof.isScaledToZero) return `started no task, because all its services are scaled to 0; ${data}`
-  if (isUnasked) return `started; its sites were not asked, and ${data}`
-  if (count === 0) return `started; it has no site, and ${data}`
-  if (answering === count) return `started, and ${count === 1 ? 'its site answers' : 'its sites answer'}; ${data}`
+/** The `data` of a restore, whose user wants to know whether the data is good. */
+export const noDataChecked = 'no data was checked'
+
+/** `started, and its site answers`. A test or restore adds what it knows of the `data`. */
+export function describeProof(proof: Proof, data?: string): string {
+  const sites = describeAnswers(proof)
+  if (data === undefined) return sites
+  const hasSemicolon = !proof.isScaledToZero && (proof.isUnasked || proof.count === 0)
+  return `${sites}${hasSemicolon ? ', and' : ';'} ${data}`
+}
+
+function describeAnswers({ count, answering, isUnasked, isScaledToZero, sites }: Proof): string {
+  if (isScaledToZero) return 'started no task, because all its services are scaled to 0'
+  if (isUnasked) return 'started; its sites were not asked'
+  if (count === 0) return 'started; it has no site'
+  if (answering === count) return `started, and ${count === 1 ? 'its site answers' : 'its sites answer'}`
   if (answering > 0) {
     const unchecked = sites.filter(({ state }) => state === 'unchecked').length
     const rest = unchecked > 0 ? ` (${unchecked} cannot be checked)` : ''
-    return `started, and ${answering} of its ${count} sites ${answering === 1 ? 'answers' : 'answer'}${rest}; ${data}`
+    return `started, and ${answering} of its ${count} sites ${answering === 1 ? 'answers' : 'answer'}${rest}`
   }
   const [state, other] = new Set(sites.map((site) => site.state))
   const words = (!other && state && silenceWords[state]) || ['is not known to answer', 'are not known to answer']
-  return `started, but ${count === 1 ? `its site ${words[0]}` : `its sites ${words[1]}`}; ${data}`
+  return `started, but ${count === 1 ? `its site ${words[0]}` : `its sites ${words[1]}`}`
 }
 
 /** For one site, and for several. */
@@ -149,8 +158,8 @@ export function describeFaultOrigin(origin: FaultOrigin): string {
   }[origin]
 }
 
-export function encodeProof(proof: Proof): ProofJson {
-  return { Text: describeProof(proof), Sites: proof.count, Answering: proof.answering }
+export function encodeProof(proof: Proof, data?: string): ProofJson {
+  return { Text: describeProof(proof, data), Sites: proof.count, Answering: proof.answering }
 }
 
 /** The fields `Proof` and `Sites` of an object, to be spread into it. */

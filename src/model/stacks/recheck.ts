@@ -31,7 +31,7 @@ export function encodeRecheck({ failure, proof }: Recheck): RecheckJson {
 
 export const isFailing = (verdict: RecheckJson | undefined): boolean => verdict?.Outcome === 'failed' && !verdict.Proof
 
-/** `After the rollback, shop has started, and its site answers; no data was checked.` */
+/** `After the rollback, shop has started, and its site answers.` */
 export function describeRecheck(step: 'rollback' | 'failover', name: string, verdict: RecheckJson): string {
   if (verdict.Proof) return `After the ${step}, ${name} has ${verdict.Proof.Text}.`
   if (verdict.Outcome === 'failed') return `After the ${step}, ${name} does not work: ${verdict.Message}`

@@ -275,3 +275,10 @@ export interface RemovedVolumesJson {
   /** The volumes that stay, and the nodes that did not answer. */
   Errors: string[]
 }
+
+/** The revision to which a command may offer a rollback. A user may ask for one that has never worked, but nobody suggests that. */
+export function findWorkingTarget({ Revisions: revisions, RollbackTo: target }: StackJson): number | undefined {
+  const { Outcome, HasWorked, FaultOrigin } = revisions.find(({ Number: number }) => number === target) ?? {}
+  // The fault of a host or a certificate says nothing against a version.
+  return Outcome === 'completed' || HasWorked || FaultOrigin === 'outside' ? target : undefined
+}

@@ -22862,6 +22862,9 @@ export namespace skep {
             /** Failure cause. */
             cause?: (skep.v1.Failure.$Properties|null);
 
+            /** Failure log. */
+            log?: (string|null);
+
             /**
              * Creates a new Failure instance using the specified properties.
              * @param [properties] Properties to set
@@ -22941,6 +22944,9 @@ export namespace skep {
 
                 /** Failure cause */
                 cause?: (skep.v1.Failure.$Properties|null);
+
+                /** Failure log */
+                log?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -35718,6 +35724,9 @@ export namespace skep {
             /** ApplyResult notes. */
             notes: string[];
 
+            /** ApplyResult routineNotes. */
+            routineNotes: string[];
+
             /**
              * Creates a new ApplyResult instance using the specified properties.
              * @param [properties] Properties to set
@@ -35764,6 +35773,9 @@ export namespace skep {
 
                 /** ApplyResult notes */
                 notes?: (string[]|null);
+
+                /** ApplyResult routineNotes */
+                routineNotes?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -36134,6 +36146,9 @@ export namespace skep {
             /** ChangePlan notes. */
             notes: string[];
 
+            /** ChangePlan routineNotes. */
+            routineNotes: string[];
+
             /** ChangePlan volumeNodes. */
             volumeNodes: { [k: string]: string };
 
@@ -36189,6 +36204,9 @@ export namespace skep {
 
                 /** ChangePlan notes */
                 notes?: (string[]|null);
+
+                /** ChangePlan routineNotes */
+                routineNotes?: (string[]|null);
 
                 /** ChangePlan volumeNodes */
                 volumeNodes?: ({ [k: string]: string }|null);

@@ -35308,6 +35308,7 @@ export const skep = $root.skep = (() => {
             Failure.prototype.warning = null;
             Failure.prototype.awaits = null;
             Failure.prototype.cause = null;
+            Failure.prototype.log = null;
 
             let $oneOfFields;
 
@@ -35395,6 +35396,12 @@ export const skep = $root.skep = (() => {
                 set: $util.oneOfSetter($oneOfFields)
             });
 
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_log", {
+                get: $util.oneOfGetter($oneOfFields = ["log"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
             Failure.create = function(properties) {
                 return new Failure(properties);
             };
@@ -35438,6 +35445,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(122).string(message.awaits);
                 if (message.cause != null)
                     $root.skep.v1.Failure.encode(message.cause, writer.uint32(130).fork(), _depth + 1).ldelim();
+                if (message.log != null)
+                    writer.uint32(138).string(message.log);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -35582,6 +35591,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.cause = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.cause);
+                            continue;
+                        }
+                    case 17: {
+                            if (wireType !== 2)
+                                break;
+                            message.log = reader.stringVerify();
+                            message._log = "log";
                             continue;
                         }
                     }
@@ -55222,6 +55238,7 @@ export const skep = $root.skep = (() => {
                 this.changes = [];
                 this.errors = [];
                 this.notes = [];
+                this.routineNotes = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -55233,6 +55250,7 @@ export const skep = $root.skep = (() => {
             ApplyResult.prototype.revision = null;
             ApplyResult.prototype.rollbackTo = null;
             ApplyResult.prototype.notes = $util.emptyArray;
+            ApplyResult.prototype.routineNotes = $util.emptyArray;
 
             let $oneOfFields;
 
@@ -55272,6 +55290,9 @@ export const skep = $root.skep = (() => {
                 if (message.notes != null && message.notes.length)
                     for (let i = 0; i < message.notes.length; ++i)
                         writer.uint32(42).string(message.notes[i]);
+                if (message.routineNotes != null && message.routineNotes.length)
+                    for (let i = 0; i < message.routineNotes.length; ++i)
+                        writer.uint32(50).string(message.routineNotes[i]);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -55341,6 +55362,14 @@ export const skep = $root.skep = (() => {
                             if (!(message.notes && message.notes.length))
                                 message.notes = [];
                             message.notes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.routineNotes && message.routineNotes.length))
+                                message.routineNotes = [];
+                            message.routineNotes.push(reader.stringVerify());
                             continue;
                         }
                     }
@@ -55918,6 +55947,7 @@ export const skep = $root.skep = (() => {
                 this.changes = [];
                 this.errors = [];
                 this.notes = [];
+                this.routineNotes = [];
                 this.volumeNodes = {};
                 this.concerns = [];
                 if (properties)
@@ -55931,6 +55961,7 @@ export const skep = $root.skep = (() => {
             ChangePlan.prototype.errors = $util.emptyArray;
             ChangePlan.prototype.rollbackTo = null;
             ChangePlan.prototype.notes = $util.emptyArray;
+            ChangePlan.prototype.routineNotes = $util.emptyArray;
             ChangePlan.prototype.volumeNodes = $util.emptyObject;
             ChangePlan.prototype.snapshot = null;
             ChangePlan.prototype.concerns = $util.emptyArray;
@@ -55967,6 +55998,9 @@ export const skep = $root.skep = (() => {
                 if (message.notes != null && message.notes.length)
                     for (let i = 0; i < message.notes.length; ++i)
                         writer.uint32(42).string(message.notes[i]);
+                if (message.routineNotes != null && message.routineNotes.length)
+                    for (let i = 0; i < message.routineNotes.length; ++i)
+                        writer.uint32(50).string(message.routineNotes[i]);
                 if (message.volumeNodes != null)
                     for (let keys = $Object.keys(message.volumeNodes), i = 0; i < keys.length; ++i)
                         writer.uint32(410).fork().uint32(10).string(keys[i]).uint32(18).string(message.volumeNodes[keys[i]]).ldelim();
@@ -56046,6 +56080,14 @@ export const skep = $root.skep = (() => {
                             if (!(message.notes && message.notes.length))
                                 message.notes = [];
                             message.notes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.routineNotes && message.routineNotes.length))
+                                message.routineNotes = [];
+                            message.routineNotes.push(reader.stringVerify());
                             continue;
                         }
                     case 51: {

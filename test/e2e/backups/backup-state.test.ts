@@ -40,8 +40,10 @@ describe('what skep says about the backups of a stack', function () {
   after(() => lab?.close())
 
   it('names data without a backup, but not to the users of other stacks', async () => {
-    const deployed = await host.skep('deploy', '-f', pathOf('project/compose.yml'), 'shop')
-    assert.match(deployed, /^note: no backup protects shop_rows: run "skep backup setup"$/m)
+    const words = ['deploy', '-f', pathOf('project/compose.yml'), 'shop']
+    const { stdout: planned } = await host.trySkep(...words, '--plan')
+    await host.skep(...words)
+    assert.match(planned, /^note: no backup protects shop_rows: run "skep backup setup"$/m)
     assert.match(await readStatus(), /note no backup of shop_rows: .*WARNING shop has no backup of shop_rows\./)
     const env = (await addLabUser(host, 'vera', 'deployer', ['blog'])).env(host)
     const { stdout } = await host.runSkep(['doctor'], { env })

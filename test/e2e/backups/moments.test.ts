@@ -68,7 +68,7 @@ describe('skep restore', function () {
     assert.match(await host.skep('status', 'shop'), /^ {2}undo {2}no snapshot yet$/m)
     await followAdvice(host, await host.skep('restore', 'shop'), 'moment-list.ts: stack snapshot')
     await addRow('tuesday')
-    assert.match(await deploy(2), /a snapshot of shop_data is taken first/)
+    await deploy(2)
     await addRow('wednesday')
     assert.match(
       await host.skep('restore', 'shop'),

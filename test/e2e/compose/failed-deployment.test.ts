@@ -72,7 +72,7 @@ describe('a deployment that fails on a real volume', function () {
         (await host.skep('stack', 'history', '-q', 'shop')).split('\n').at(-1) ?? '',
       )
     const helper = (version: string) => ({ helper: { ...quick, command: 'sleep 1d', environment: { V: version } } })
-    const proof = 'started, and its site answers; no data was checked'
+    const proof = 'started, and its site answers'
     assert.match(await deploy(0, serving, helper('1')), new RegExp(`^Stack shop has ${proof}\\.$`, 'm'))
     assert.match(await readNewest(), new RegExp(`^Outcome: +completed\\nProof: +${proof}$`, 'm'))
 

@@ -159,7 +159,7 @@ describe('forks and rehearsals', function () {
     const env = { PATH: writeSshStandIn(join(lab.folder, 'ssh'), host.socketPath) }
     const output = await deploy(0, ['--rehearse'], { url: 'ssh://ann@192.0.2.9', env })
     assert.match(output, /^The migration migrate took \d.*s\.\nThe rehearsal has worked/m)
-    assert.match(output, /^In the fork, the new version started, and its site answers; no data was checked\.$/m)
+    assert.match(output, /^In the fork, the new version started, and its site answers\. No data was checked\.$/m)
     await assertState('shop', 'three', 'one,three,')
     await assertNoRehearsal()
   })

@@ -57,10 +57,12 @@ describe('the life of Miniflux', function () {
     const deployed = reader.deploy(newer)
     const late = await waitUntilLate()
     await reader.checkRows()
+    const isSlow = (): boolean => Date.now() - Date.parse(late.Status?.Timestamp ?? '') > 35_000
+    await eventually('the start counts as slow', isSlow, patiently)
     await lock[Symbol.asyncDispose]()
     const outcome = await deployed
     assertExit(outcome, 0)
-    assert.match(outcome.stdout, /^reader_app is still starting\.[^]*"skep stack rollback --to 1 reader"/m)
+    assert.match(outcome.stdout, /^reader_app is still starting\..*\n.* after an upgrade, /m)
     assert.deepEqual(
       (await listRunning()).map(({ ID }) => ID),
       [late.ID],

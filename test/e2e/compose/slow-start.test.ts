@@ -64,11 +64,13 @@ describe('a slow start in a stack with data', function () {
     for (const stream of [command.stdout, command.stderr])
       stream?.on('data', (data: Buffer) => (output += data.toString()))
     try {
-      await eventually('the log follows', () => /go back now[^]*^shop_app \| step 14$/m.test(output), patiently)
+      await eventually('the log follows', () => /Its log follows[^]*^shop_app \| step 34$/m.test(output), patiently)
     } finally {
       command.kill('SIGINT')
     }
     assert.deepEqual(await closed, [130, null], output)
+    // Only the command has changed, and the way back comes once, when it can be typed.
+    assert.doesNotMatch(output, /upgrade|go back now[^]*go back now/)
     const parting = output.slice(output.indexOf('Operation continuing'))
     await followAdvice(host, parting, 'slow-starts.ts: stack rollback --to', { add: ['--detach=false'] })
     await waitForSite()

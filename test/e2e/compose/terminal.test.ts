@@ -13,6 +13,7 @@ import { LabClient } from '../../support/http/lab-client.js'
 import { copyForAllUsers } from '../../lab/public-copy.js'
 import { shopImages, skipWithoutApplicationImages } from '../../support/images/application-images.js'
 import { mirrorFlags, startMirror } from '../../support/images/public-images.js'
+import { assertQuiet } from '../../support/manual/quiet-deployment.js'
 import { uploadImage } from '../../support/registries/upload-image.js'
 import { readScreen } from '../../support/terminal-screen.js'
 
@@ -63,15 +64,14 @@ describe('skep deploy of the shop, on a terminal', function () {
 
   it('leaves at most 12 rows at the first time, and the history says who it was', async () => {
     const screen = await deployWell()
+    assertQuiet(screen.split('\n'), { isFirst: true })
     assert.match(screen, /^\[\+\] Building .* FINISHED\n(\w+, ){4}\w+: new \(starts 5 tasks\)$/m)
     assert.match(await host.skep('stack', 'history', '--format={{.By}}', 'shop'), /^ann@[\w.-]+$/)
   })
 
-  it('leaves at most 12 rows for a new version, with its snapshot and without the defaults', async () => {
+  it('leaves only the plan and the result of a new version', async () => {
     writeFileSync(join(folder, 'shop/__init__.py'), 'VERSION = 2\n')
-    const screen = await deployWell()
-    assert.match(screen, /^note: a snapshot of shop_pgdata/m)
-    assert.doesNotMatch(screen, /defaults|PROBLEM/)
+    assertQuiet((await deployWell()).split('\n'), { isFirst: false })
   })
 
   it('ends with the output of a step that fails the build', async () => {
@@ -90,11 +90,9 @@ describe('skep deploy of the shop, on a terminal', function () {
     assert.match(end, /^The deployment of shop failed: migrate exited with code 1\.$/m)
     assert.match(end, /^ {2}ModuleNotFoundError: No module named 'typo'\nStack shop was rolled back to revision 2\./m)
     assert.match(end, /^All services run as before\.$/m)
-    const { stdout } = await host.trySkep('deploy', '-f', join(folder, 'compose.yml'))
+    const { stderr } = await host.trySkep('deploy', '-f', join(folder, 'compose.yml'))
     rmSync(migration)
-    assert.match(stdout, /^shop_migrate: .*, failed$/m)
-    assert.doesNotMatch(stdout, /^shop_web: .*, failed$/m)
-    assert.match(stdout, /^shop_web: .*the earlier version still runs$/m)
+    assert.match(stderr, /^The deployment of shop failed: migrate exited[^]*^ {2}shop_web runs the earlier version\.$/m)
     assert.doesNotMatch(await deployWell(), /PROBLEM/)
   })
 

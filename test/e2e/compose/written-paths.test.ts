@@ -91,7 +91,7 @@ describe('a shipped directory that a program writes to', function () {
   it('asks before it replaces a file that the program has changed, and a rollback brings that back', async () => {
     write({ 'app/settings': '2 ' })
     const refusal = await deploy('--yes')
-    assert.match(refusal, /^1 attention: changed both here and in the volume shop_app: \.\/app\/settings/)
+    assert.match(refusal, /^1 ATTENTION: changed both here and in the volume shop_app: \.\/app\/settings/)
     assert.match(await agree(refusal), /^0 /)
     assert.equal(await inApp('cat /app/settings /app/.settings.kept-*'), '2 mine')
     await host.skep('stack', 'rollback', '-q', '--yes', '--detach=false', 'shop')

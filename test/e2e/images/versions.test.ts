@@ -74,7 +74,7 @@ describe("the base image of a stack's build, on two managers", function () {
     assert.equal(await skep(h2, 'compose run -T app cat /release'), '2')
     const built = await skep(h2, 'compose run -T app cat /built')
     assert.match(await readDeployed(), /^1 /)
-    assert.match(await skep(h2, 'deploy'), /^attention: app gets a newer \S+base:latest$/m)
+    assert.match(await skep(h2, 'deploy'), /^app: new build of image /m)
     assert.equal(await skep(h1, 'compose exec -T app cat /release /built'), `2${built}`)
   })
 

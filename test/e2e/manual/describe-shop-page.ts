@@ -1,7 +1,9 @@
+import { strict as assert } from 'node:assert'
 import { printLogs } from '../../lab/swarm.js'
 import { backupToolOrSkip } from '../../support/data/backup-tools.js'
 import { skipWithoutApplicationImages } from '../../support/images/application-images.js'
 import { PageLab } from '../../support/manual/page-lab.js'
+import { assertQuiet } from '../../support/manual/quiet-deployment.js'
 import { ShopLab } from '../../support/manual/shop-lab.js'
 
 /** Defines the test of a page that begins in a clone on a laptop, and deploys examples/shop. */
@@ -22,6 +24,10 @@ export function describeShopPage(page: string): void {
       await using shop = new ShopLab(pages)
       await shop.start(sshd)
       await pages.follow(page, shop.clone)
+      // A deployment that is meant to fail ends with `; echo`.
+      const deployments = pages.transcript.filter(({ command }) => /skep deploy[^;]*$/.test(command))
+      assert.ok(deployments.length >= 2)
+      for (const [at, { output }] of deployments.entries()) assertQuiet(output.split('\n'), { isFirst: at === 0 })
     })
   })
 }

@@ -72,11 +72,14 @@ export function matchesPage(printed: string, shown: string): boolean {
 const progressBar =
   /^((overall|job) progress:|active tasks:|(\d+\/\d+|[a-z0-9]{12}): |verify: Waiting|\S+: (rolling back update: |\d+ out of \d+ |waiting for (new )?tasks))/
 
-/** Pages leave progress bars out. */
+/** These come only if the machine is slow. */
+export const longWait = / \(\w+ so far(, \d+ more to come)?\)$/
+
+/** Pages leave progress out. */
 export function withoutProgressBars(output: string): string {
   return output
     .split('\n')
-    .filter((line) => !progressBar.test(line))
+    .filter((line) => !progressBar.test(line) && !longWait.test(line))
     .join('\n')
 }
 

@@ -49,6 +49,9 @@ export class PageLab {
   /** Runs before each command of a page, and returns the command with the lab's values in place of the reader's. */
   adaptCommand: (command: string) => string | Promise<string> = (command) => command
 
+  /** The commands that have ended well, with all that they have printed. */
+  readonly transcript: { command: string; output: string }[] = []
+
   private constructor(readonly lab: Lab) {
     this.root = join(lab.folder, 'root')
     for (const path of ['/home', '/mnt/backups', ...hostDirectories])
@@ -135,6 +138,7 @@ export class PageLab {
     const { code, stdout } = await (host === 0
       ? this.runOnLaptop(directory, typed)
       : runInPageShell(this.lab.host(host), directory, typed))
+    if (code === 0) this.transcript.push({ command, output: stdout })
     this.joinArguments = /SWMTKN-\S+ \S+/.exec(stdout)?.[0] ?? this.joinArguments
     const [shownId, printedId] = [output, stdout].map((text) => newCopyId.exec(text)?.[1])
     if (shownId && printedId) this.copyIds.set(shownId, printedId)

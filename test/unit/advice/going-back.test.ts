@@ -13,7 +13,7 @@ type Services = { web: object } & Record<string, object>
 const db = { image: 'postgres:17', volumes: ['rows:/var/lib/postgresql/data'] }
 const uploads = { volumes: ['uploads:/uploads'] }
 const afterMigration = { depends_on: { migrate: { condition: 'service_completed_successfully' } } }
-const works = 'After the rollback, shop has started, and its site answers; no data was checked.'
+const works = 'After the rollback, shop has started, and its site answers.'
 const doesNotWork = /After the rollback, shop does not work: .*500/
 
 describe('the verdict on going back', function () {

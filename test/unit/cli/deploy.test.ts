@@ -104,10 +104,10 @@ describe('skep deploy', () => {
         writeFileSync(join(root, 'app/root'), password)
         return (await deploy(file, {}, ...flags)).stdout
       }
-      assert.doesNotMatch((await planWith('a', 'one')) + (await planWith('a', 'one', '--plan')), /attention/)
+      assert.doesNotMatch((await planWith('a', 'one')) + (await planWith('a', 'one', '--plan')), /ATTENTION/)
       assert.match(
         await planWith('secret', 'one', '--plan'),
-        /^attention: db reads POSTGRES_PASSWORD only at its first start.*\nattention: sql reads MYSQL_ROOT_PASSWORD_FILE .*\n(?!attention)/,
+        /^ATTENTION: db reads POSTGRES_PASSWORD only at its first start.*\nATTENTION: sql reads MYSQL_ROOT_PASSWORD_FILE .*\n(?!ATTENTION)/,
       )
       assert.doesNotMatch(await planWith('b', 'two', '--plan'), /db reads/)
     })

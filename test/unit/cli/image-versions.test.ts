@@ -4,14 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import { invalid, notFound } from '#base/errors.js'
-import type { Context } from '#cli/context.js'
-import { NewerImages } from '#cli/stack/versions/newer-images.js'
-import { Client } from '#client/client.js'
-import { EngineApi } from '#client/engine.js'
 import { systemClock } from '#sys/system-clock.js'
 import { followAdvice } from '#test/support/advice.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
-import { eventually } from '#test/support/eventually.js'
 import { JumpingClock, runLine, type LineOptions } from './support/run-line.js'
 
 const digest = (letter: string): string => `sha256:${letter.repeat(64)}`
@@ -76,14 +71,16 @@ describe("the versions of a stack's images", () => {
 
     it('stay, also for latest and without data, unless the file asks for the newest', async () => {
       write({ ...services, latest: { image: 'c', environment: { THEME: 'dark' } } })
-      assert.match((await deploy()).stdout, /^attention: always gets a newer b:1\n(?!attention)/)
+      const { stdout } = await deploy()
+      assert.match(stdout, /^always: new build of image b:1 /m)
+      assert.doesNotMatch(stdout, /ATTENTION|newer/)
       assert.deepEqual(images(), ['a:1@1', 'b:1@2', 'c:latest@1'])
     })
 
     it('are mentioned in one line, whose advice takes them', async () => {
       const note = /^note: there are newer images for a:1, c:latest\. To take them, deploy with (.*)$/m
       const [, flags = ''] = must(note.exec(await plan()) ?? undefined, 'the plan has the note')
-      assert.match((await deploy(flags)).stdout, /^attention: tagged gets a newer a:1$/m)
+      assert.match((await deploy(flags)).stdout, /^tagged: new build of image a:1 /m)
       assert.deepEqual(images(), ['a:1@2', 'b:1@2', 'c:latest@2'])
       assert.doesNotMatch(await plan(), /newer/)
     })
@@ -98,20 +95,11 @@ describe("the versions of a stack's images", () => {
       }
     })
 
-    it('are mentioned after the plan if the registry answers only then, and only once', async () => {
-      const { promise: isAllowed, resolve: allow } = Promise.withResolvers<void>()
-      const { images: registry } = daemon.backends
-      const lookUp = registry.distribution.bind(registry)
-      registry.distribution = (...asked) => isAllowed.then(() => lookUp(...asked))
-      const api = new EngineApi(new Client({ host: daemon.host }))
-      const context = { api, clock: new JumpingClock(), environment: { DOCKER_CONFIG: '/nowhere' } }
-      using newer = new NewerImages(context as unknown as Context)
-      newer.ask(await api.services.list())
-      const target = { spec: {}, present: undefined, unpinned: [], kept: [`a:1@${digest('1')}`] }
-      assert.deepEqual(await newer.awaitNotes([target], 'changed'), [])
-      allow()
-      await eventually('the note has come', () => /^there is a newer image for a:1\./.test(newer.takeNotes().join()))
-      assert.deepEqual(newer.takeNotes(), [])
+    it('lead the plan only where they start on data', async () => {
+      write({ ...services, always: { image: 'b:1' }, tagged: { image: 'a:1', volumes: ['/data'] } })
+      await deploy()
+      const { stdout } = await deploy('--plan --pull always')
+      assert.match(stdout, /^ATTENTION: a newer a:1 starts on the data of tagged\. .*\n(?!ATTENTION)/)
     })
 
     it('all stay with --pull missing or never', async () => {
@@ -147,7 +135,7 @@ describe("the versions of a stack's images", () => {
       assert.equal((await compose('pull tagged')).code, 0)
       assert.deepEqual(imagesOf('tagged'), ['a:1@1'])
       newest = '3'
-      assert.match((await deploy('--pull=missing')).stdout, /^attention: tagged gets a newer a:1$/m)
+      assert.match((await deploy('--pull=missing')).stdout, /^tagged: new build of image a:1 /m)
       assert.deepEqual(images(), ['a:1@2', 'b:1@1', 'c:latest@1'])
       assert.equal(serviceOf('tagged').spec.labels['skep.pulled-image'], undefined)
       await skep('service rollback --detach app_tagged')

@@ -91,7 +91,10 @@ describe("the commands for a stack's history", () => {
     const done = await runWaiting(`stack rollback --detach=false ${ifPlan} shop`)
     assert.deepEqual([done.code, image()], [0, 'x:2'])
     assert.match(done.stderr, /revision 2 recorded no digest/)
-    assert.match(done.stdout, /^Rolling back stack shop to revision 2\n[^]*^Updating service shop_web /m)
+    assert.match(
+      done.stdout,
+      /^Rolling back stack shop to revision 2\nconfig site: new content\nweb: image x:3 → x:2, /,
+    )
     assert.equal(daemon.manager.running(service('web')!.id)[0]?.spec.container?.image, 'x:2')
     assert.equal((await run('stack rollback --to 2 --plan shop')).code, 0)
     assert.match((await run('stack history shop 4')).stdout, /^Revision: +4, a rollback to revision 2$/m)
@@ -103,7 +106,7 @@ describe("the commands for a stack's history", () => {
     const agreed = await run('stack rollback shop', { terminal: true })
     assert.match(agreed.stdout, /^Rollback to revision 1:\ncache: removed/)
     assert.deepEqual([agreed.code, service('cache')], [0, undefined])
-    assert.match(agreed.stderr, /^Removing service shop_cache$/m)
+    assert.equal((agreed.stdout + agreed.stderr).match(/cache/g)?.length, 1)
   })
 
   it('wait neither for a job that has failed, nor in vain for a service that went back by itself', async () => {

@@ -168,6 +168,7 @@ const plainFailure = fc.record(
     detail: text,
     output: text,
     remedy: text,
+    log: text,
     alternatives: text,
     refusal: text,
     warning: text,

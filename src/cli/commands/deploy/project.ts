@@ -23,7 +23,8 @@ export interface ProjectToDeploy {
   file: StackFile
   origin: StackOriginJson
   target: Target
-  ofInputs: { notes: string[] }
+  /** Only `--plan` shows the `routineNotes`. */
+  ofInputs: { notes: string[]; routineNotes: string[] }
   ofName: Remarks
 }
 
@@ -57,7 +58,10 @@ export async function readProjectToDeploy(
     file,
     origin,
     target,
-    ofInputs: { notes: [...notes, ...changed] },
+    ofInputs: {
+      notes: [...notes, ...changed.flatMap(({ text, dropsName }) => (dropsName ? text : []))],
+      routineNotes: changed.flatMap(({ text, dropsName }) => (dropsName ? [] : text)),
+    },
     ofName: await reviewStackName(context, { stack, source, origin, named, file, target }),
   }
 }
@@ -82,8 +86,12 @@ function decideOverride(
   }
 }
 
-/** The flags of one command become the defaults of the next, which its user may not expect. */
-function describeChanges(stack: string, before: InputNamesJson, now: InputNamesJson): string[] {
+/** The flags of one command become the defaults of the next, so a name that they leave out is gone for good. */
+function describeChanges(
+  stack: string,
+  before: InputNamesJson,
+  now: InputNamesJson,
+): { text: string; dropsName: boolean }[] {
   const kinds: [keyof InputNamesJson, (names: string[]) => string][] = [
     ['Files', (names) => joinNames(names) || 'the files that Compose finds'],
     ['EnvFiles', (names) => joinNames(names) || 'no env file'],
@@ -92,6 +100,7 @@ function describeChanges(stack: string, before: InputNamesJson, now: InputNamesJ
   return kinds.flatMap(([kind, describe]) => {
     const [old, next] = [describe(before[kind]), describe(now[kind])]
     if (old === next) return []
-    return `from now on, stack ${stack} is deployed with ${next}${before[kind].length > 0 ? `, not ${old}` : ''}`
+    const text = `from now on, stack ${stack} is deployed with ${next}${before[kind].length > 0 ? `, not ${old}` : ''}`
+    return { text, dropsName: before[kind].some((name) => !now[kind].includes(name)) }
   })
 }

@@ -11,7 +11,7 @@ import { ExitError } from '../../errors.js'
 export function concludeRehearsal(verdict: StackVerdictJson, before: readonly Site[]): string[] {
   const { Outcome, Proof, Failure, Sites = [] } = verdict
   if (Outcome === 'completed' && Proof)
-    return ['The rehearsal has worked.', `In the fork, the new version ${Proof.Text}.`]
+    return ['The rehearsal has worked.', `In the fork, the new version ${Proof.Text}. No data was checked.`]
   const failing = Sites.filter(({ State }) => State === 'fails')
   const isAsBefore = ({ Service, Address, Detail }: Site): boolean =>
     before.some(

@@ -12,8 +12,9 @@ import type { WaitFlags } from '../../progress/wait-flags.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { waitUntil } from '../../wait-until.js'
 import { followApplied } from '../../stack/apply.js'
+import { explainFailure } from '../../stack/explain-failure.js'
 import { removeWholeStack } from '../../stack/remove.js'
-import { explainFailure, makeFork } from '../../stack/make-fork.js'
+import { makeFork } from '../../stack/make-fork.js'
 import { MigrationTimes } from './migration-times.js'
 import { concludeRehearsal } from './rehearsal-result.js'
 import type { Verdict } from './serving.js'
@@ -91,16 +92,16 @@ export class Rehearsal {
     const { Revision: number } = applied
     const readOwn = async () => (number === undefined ? undefined : await context.api.stacks.revision(stack, number))
     try {
-      await followApplied(context, { stack, specs, applied }, { ...this.flags, isUndone: true, folds: true })
+      await followApplied(context, { stack, specs, applied }, { ...this.flags, isUndone: true, isBrief: true })
     } catch (thrown) {
       if (!(thrown instanceof ExitError) || thrown.code !== 1 || number === undefined) throw thrown
       // The report on the services advises commands for a stack that is about to go.
-      const cause = (await explainFailure(context, stack, number)) ?? thrown.message
+      const { cause = thrown.message, evidence = [] } = (await explainFailure(context, stack, number)) ?? {}
       const own = await readOwn().catch(() => undefined)
       // Without an origin, the new version has brought this fault, and the judge may know of others.
       if (own?.Outcome === 'failed' && own.Failure?.Kind === 'site-fails' && own.FaultOrigin)
         return { ...own, Outcome: 'failed' }
-      throw new ExitError(1, cause)
+      throw new ExitError(1, [cause, ...evidence].join('\n'))
     }
     const own = await readOwn()
     if (own?.Proof) return { ...own, Outcome: 'completed' }

@@ -3,10 +3,11 @@ import type { SwarmService } from '#model/engine-api/extensions.js'
 import { httpLabel } from '#model/http/http-route.js'
 import { describeRevisionMessage } from '#model/engine-api/failures.js'
 import { describeFaultOrigin, type StackVerdictJson } from '#model/stacks/proof.js'
-import type { RevisionJson, StackJson } from '#model/stacks/stack-history.js'
+import { findWorkingTarget, type RevisionJson, type StackJson } from '#model/stacks/stack-history.js'
 import { endMaintenanceCommand } from '#model/stacks/stack-maintenance.js'
 import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
+import { readOutput } from '../../progress/failure-report.js'
 import { warnOfProxies } from '../../route-urls.js'
 import { listStackServices } from '../../stack/names.js'
 import { escapeInLines } from '../../terminal-text.js'
@@ -57,9 +58,10 @@ export async function reportServing(context: Context, serving: Serving): Promise
   ]
   for (const warning of warnings) if (warning) stderr.write(escapeInLines(`WARNING: ${warning}\n`))
   if (verdict.Outcome === 'failed') {
-    const back = serving.isChanged && details.RollbackTo !== undefined && verdict.FaultOrigin !== 'earlier'
+    const back = serving.isChanged && findWorkingTarget(details) !== undefined && verdict.FaultOrigin !== 'earlier'
     const lines = [
       describeRevisionMessage(verdict),
+      ...(await readOutput(context, stack, verdict)),
       ...(verdict.FaultOrigin ? [describeFaultOrigin(verdict.FaultOrigin)] : []),
       ...(await explainCertificates(context, sites)),
       `Stack ${stack} is deployed, but does not work.`,

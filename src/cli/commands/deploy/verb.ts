@@ -106,7 +106,7 @@ async function deployProject(
         const facts = { stack, source, origin, services, namesFiles: flags.file.length > 0, present, replaced }
         const ofOrigin = changesSomething ? compareOrigins(facts) : { notes: [], concerns: [] }
         return {
-          notes: [...ofName.notes, ...ofInputs.notes, ...ofOrigin.notes],
+          notes: [...ofName.notes, ...ofInputs.notes, ...(flags.plan ? ofInputs.routineNotes : []), ...ofOrigin.notes],
           concerns: [...ofName.concerns, ...ofOrigin.concerns],
         }
       },
@@ -125,7 +125,6 @@ async function deployProject(
     typeof deployed === 'number'
       ? { revision: undefined, isOwn: true, isChanged: true, isTakeover: true }
       : await follow(context, deployed, flags)
-  for (const note of newerImages?.takeNotes() ?? []) context.stdout.write(`note: ${note}\n`)
   return reportServing(context, { stack, ...waited, quiet: flags.quiet }).catch((thrown: unknown) =>
     interruption.explain(thrown),
   )
@@ -146,7 +145,7 @@ async function follow(
   await followApplied(
     context,
     { stack, specs: open, applied: followed },
-    { quiet, timeout, acceptsRun: true, folds: true },
+    { quiet, timeout, acceptsRun: true, isBrief: true },
   )
   return { revision: followed.Revision ?? newest?.Number, isOwn, isChanged: true }
 }

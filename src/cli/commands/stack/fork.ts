@@ -5,7 +5,8 @@ import { nothingChanged } from '#model/stacks/change-plan.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
 import { routeLines } from '../../route-urls.js'
-import { describeForkPlan, explainFailure, makeFork } from '../../stack/make-fork.js'
+import { explainFailure } from '../../stack/explain-failure.js'
+import { describeForkPlan, makeFork } from '../../stack/make-fork.js'
 import { confirm } from '../../stack/consent.js'
 import { listStackServices } from '../../stack/names.js'
 import { escapeInLines } from '../../terminal-text.js'
@@ -50,12 +51,11 @@ export const fork = verb({
     const agreed = { ...request, ...(plan.Without?.length && { Without: plan.Without }) }
     const ended = await makeFork(context, stack, agreed, { goesOn: `The fork goes on. See "skep status ${stack}".` })
     if (ended.Phase !== 'done') {
-      const { SiteError: site } = ended
-      const outlook = `It stays for now. See "skep status ${stack}".`
-      if (site)
-        throw conflict(`The fork ${stack} runs, but ${site} It may need something outside its seal.\n${outlook}`)
-      const reason = (await explainFailure(context, stack, ended.Revision)) ?? ended.Error
-      throw conflict(`The fork ${stack} does not run: ${reason}\n${outlook}`)
+      const { cause = ended.Error, evidence = [] } = (await explainFailure(context, stack, ended.Revision)) ?? {}
+      const state = ended.SiteError ? `runs, but ${ended.SiteError}` : `does not run: ${cause}`
+      throw conflict(
+        [`The fork ${stack} ${state}`, ...evidence, `It stays for now. See "skep status ${stack}".`].join('\n'),
+      )
     }
     const specs = (await listStackServices(api, stack)).flatMap(({ Spec: spec }) => spec ?? [])
     stdout.write(await routeLines(api, specs, { detach: false }))

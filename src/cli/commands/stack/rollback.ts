@@ -1,15 +1,17 @@
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { parseRevision } from '#client/stacks.js'
-import type { ChangePlanJson } from '#model/stacks/change-plan.js'
+import type { AppliedChangesJson, ChangePlanJson } from '#model/stacks/change-plan.js'
+import { changeLine, listNews, listWarnings, stripPrefix, withoutRoutine } from '#model/stacks/plan-text.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import type { WaitFlags } from '../../progress/wait-flags.js'
-import { applyChanges, applyFlags, printChanges } from '../../stack/apply.js'
+import { applyChanges, applyFlags } from '../../stack/apply.js'
 import { findStack } from '../../stack/defaults.js'
 import { followRollback } from '../../stack/follow-rollback.js'
 import { scopedName } from '../../stack/names.js'
-import { reviewChanges, type ReviewOptions } from '../../stack/review.js'
+import { reviewChanges, showsPlan, type ReviewOptions } from '../../stack/review.js'
+import { escapeInLines } from '../../terminal-text.js'
 import { warnOfUnreachableSites } from '../../unreachable-sites.js'
 import { stackAndDetailOf } from '../../stack/own-stack/argument.js'
 import { returnToMoment } from '../../stack/return-to-moment.js'
@@ -60,7 +62,7 @@ async function rollBackCode(
   if (typeof shown === 'number') return shown
   const applied = await applyChanges(context, changes, shown, options)
   stdout.write(`Rolling back stack ${stack} to revision ${applied.RollbackTo}\n`)
-  printChanges(context, applied)
+  printRollback(context, { shown, applied }, { isShown: showsPlan(context, options), prefix: scopedName(stack, '') })
   // A removed stack has its defaults only once it is back.
   const waits = options.timeout !== undefined || (await findStack(api, stack))?.Defaults === true
   const detach = isDetachGiven ? options.detach : !waits
@@ -71,4 +73,21 @@ async function rollBackCode(
       `The rollback goes on in the background, so it is not known yet whether ${stack} works. See "skep stack history ${stack}".\n`,
     )
   return code
+}
+
+/** Prints the plan unless the review has shown it, and each warning and note once. */
+function printRollback(
+  { stdout, stderr }: Context,
+  { shown, applied }: { shown: ChangePlanJson; applied: AppliedChangesJson },
+  { isShown, prefix }: { isShown: boolean; prefix: string },
+): void {
+  const { Changes: changes } = withoutRoutine(shown)
+  const lines = isShown ? [] : changes.map((change) => changeLine(change, (text) => stripPrefix(text, prefix)))
+  const known = [
+    ...(isShown ? [...listWarnings(shown), ...listNews(shown)] : []),
+    ...shown.Concerns.map(({ Text }) => Text),
+  ]
+  const remarks = [...applied.Changes.flatMap(({ Warnings }) => Warnings), ...listNews(applied)]
+  for (const line of lines) stdout.write(escapeInLines(`${line}\n`))
+  for (const text of new Set(remarks)) if (!known.includes(text)) stderr.write(escapeInLines(`${text}\n`))
 }

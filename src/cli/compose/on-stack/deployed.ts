@@ -58,7 +58,7 @@ async function runsAsProject(context: Context, name: string): Promise<boolean> {
   const containers = await containersOf(context.api, name).catch(noneIfRefused)
   if (containers.length > 0 && (await hasLocalTasks(context, name)))
     context.stderr.write(
-      `WARNING: ${name} also runs as a stack. While the project has containers, such as ${containers[0]?.name}, "skep compose" acts only on those.\n`,
+      `WARNING: ${name} also runs as a stack. While the project has containers, such as ${containers[0]?.name}, "skep compose" acts only on those. Give the project another name with -p.\n`,
     )
   return containers.length > 0
 }

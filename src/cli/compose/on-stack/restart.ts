@@ -28,7 +28,9 @@ const restartsWith = ({ Spec }: SwarmService): string[] =>
   (Spec?.Skep?.DependsOn ?? []).flatMap(({ Service = '', Restart }) => (Restart ? Service : []))
 
 export function warnOfStopFlags({ stderr }: Context): void {
-  stderr.write('WARNING: a service stops by its own stop_signal and stop_grace_period, whatever this command says\n')
+  stderr.write(
+    'WARNING: a service stops by its own stop_signal and stop_grace_period, whatever this command says. Set them in the file\n',
+  )
 }
 
 /** Without names, it leaves out the jobs, so that no migration or scheduled job runs by surprise. */

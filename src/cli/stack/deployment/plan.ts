@@ -71,8 +71,8 @@ function changesToPlan({ prepared, takeover, changes, concerns }: Deployment): C
 async function amendPlan(deployment: Deployment, made: ChangePlanJson): Promise<ChangePlanJson> {
   const { stack, file, options, prepared, takeover, leftNetworks } = deployment
   const plan = prepared.paths.amend(takeover?.amend(made) ?? withoutLeftNetworks(made, leftNetworks), options)
-  const purpose = options.plan ? 'only-plan' : plan.Changes.length > 0 ? 'changed' : 'unchanged'
-  const ofImages = (await options.newerImages?.awaitNotes(prepared.targets, purpose)) ?? []
+  const newerImages = options.plan || plan.Changes.length === 0 ? options.newerImages : undefined
+  const ofImages = (await newerImages?.awaitNotes(prepared.targets, options.plan ? 'only-plan' : 'unchanged')) ?? []
   const headlines = [...describeUnreadPasswords(stack, prepared.targets, made), ...prepared.headlines]
   const Notes = [...(plan.Notes ?? []), ...prepared.notes, ...ofImages]
   const Errors = [...plan.Errors, ...(plan.Changes.length > 0 ? (file.losses ?? []) : [])]

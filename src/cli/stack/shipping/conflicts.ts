@@ -11,6 +11,8 @@ import { shownPathOf, textOf, type ShippedTree } from './shipped-tree.js'
 export interface Conflicts {
   /** Sentences that lead the plan. */
   headlines: string[]
+  /** Sentences about the files that stay as the volume has them. */
+  notes: string[]
   /** The paths of the project whose deployment the user has to agree to. */
   asked: string[]
 }
@@ -24,7 +26,7 @@ export async function findConflicts(
   changed: readonly { path: ProjectPath; tree: ShippedTree }[],
   { Volumes: volumes }: StackDataJson,
 ): Promise<Conflicts> {
-  const conflicts: Conflicts = { headlines: [], asked: [] }
+  const conflicts: Conflicts = { headlines: [], notes: [], asked: [] }
   for (const { path, tree } of changed) {
     const { volume, written } = path
     for (const { Node: node, CreatedAt } of volumes.filter(({ Name }) => Name === volume?.name)) {
@@ -37,7 +39,7 @@ export async function findConflicts(
           `${node} does not answer, so ${written} was not compared with its volume. A file that has changed on both sides is replaced, and kept under a hidden name`,
         )
       if (staying.length > 0)
-        conflicts.headlines.push(`changed ${where}: ${show(staying)}. That is data, so the volume's version stays`)
+        conflicts.notes.push(`changed ${where}: ${show(staying)}. That is data, so the volume's version stays`)
       if (replaced.length === 0) continue
       conflicts.headlines.push(
         `changed ${where}: ${show(replaced)}. The project's version takes its place, and the other is kept beside it as .NAME.kept-ID`,

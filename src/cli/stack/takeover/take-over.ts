@@ -109,7 +109,7 @@ export class Takeover {
           timeout,
           isUndone: true,
           acceptsRun: true,
-          folds: options.brief !== undefined,
+          isBrief: options.brief !== undefined,
         },
       )
       await session.ifOpen(() => this.restartProxies())

@@ -1,4 +1,7 @@
-/** Finds out, beside a deployment, which of the images that it keeps have newer ones. No answer is needed. */
+/**
+ * Finds out, beside a deployment, which of the images that it keeps have newer ones. No answer is needed. It is for `--plan`,
+ * and for a user who has expected a change and gets none.
+ */
 import { withTimeout } from '#base/clock.js'
 import { listSome } from '#base/list-some.js'
 import { askRegistries } from '#client/service-images.js'
@@ -10,15 +13,14 @@ import { findNewer } from './keep-versions.js'
 import { imageOf, listBases, listRunning } from './known-images.js'
 
 /** How long after the question a plan may still wait for the answer. */
-const waitsMs = { 'only-plan': 3_000, unchanged: 1_000, changed: 200 } as const
+const waitsMs = { 'only-plan': 3_000, unchanged: 1_000 } as const
 
 /** Disposing of it withdraws the question. */
 export class NewerImages implements Disposable {
   private readonly over = new AbortController()
   private asked: { sinceMs: number; answer: Promise<void> } | undefined
-  /** Undefined until the answer has come, and once it was shown. */
+  /** Undefined until the answer has come. */
   private outdated: string[] | undefined
-  private kept: readonly string[] = []
 
   constructor(private readonly context: Context) {}
 
@@ -37,17 +39,11 @@ export class NewerImages implements Disposable {
   /** The note for the plan of a deployment, if the answer comes in time. */
   async awaitNotes(targets: readonly Target[], purpose: keyof typeof waitsMs): Promise<string[]> {
     const { clock } = this.context
-    this.kept = targets.flatMap(({ kept = [] }) => kept)
+    const kept = targets.flatMap((target) => target.kept ?? [])
     const leftMs = this.asked ? this.asked.sinceMs + waitsMs[purpose] - clock.monotonicMs() : 0
-    if (this.asked && !this.outdated && this.kept.length > 0 && leftMs > 0)
+    if (this.asked && !this.outdated && kept.length > 0 && leftMs > 0)
       await withTimeout(clock, leftMs, this.asked.answer, () => new Error('no answer')).catch(() => undefined)
-    return this.takeNotes()
-  }
-
-  /** The note, if the answer has come and no plan has had it. */
-  takeNotes(): string[] {
-    const tags = [...new Set(this.outdated?.filter((image) => this.kept.includes(image)).map(withoutDigest))].sort()
-    this.outdated = undefined
+    const tags = [...new Set(this.outdated?.filter((image) => kept.includes(image)).map(withoutDigest))].sort()
     if (tags.length === 0) return []
     const [what, it] = tags.length > 1 ? ['are newer images', 'them'] : ['is a newer image', 'it']
     return [`there ${what} for ${listSome(tags)}. To take ${it}, deploy with --pull always`]

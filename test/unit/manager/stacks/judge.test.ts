@@ -82,7 +82,7 @@ describe('the judge', () => {
     await shop.manager.pass(5_300)
     assert.deepEqual(shop.outcomes(), ['1 deploy completed', '2 deploy completed'])
     assert.deepEqual([...new Set(shop.site.asked)], ['web:2'])
-    assert.equal(shop.proofOf(2), 'started, and its site answers; no data was checked')
+    assert.equal(shop.proofOf(2), 'started, and its site answers')
   })
 
   it('does not count an answer that was asked of an earlier version', async () => {
@@ -229,12 +229,12 @@ describe('the judge', () => {
     assert.deepEqual([shop.outcomes()?.at(-1), shop.revision(2).faultOrigin], ['2 deploy failed', 'outside'])
     shop.site.answer = () => Promise.reject(new Error('no sockets'))
     await shop.deploy(web('web:3'))
-    assert.equal(shop.proofOf(3), 'started; its sites were not asked, and no data was checked')
+    assert.equal(shop.proofOf(3), 'started; its sites were not asked')
 
     await using plain = await startSite({ defaults: false })
     plain.site.answer = () => ({ State: 'fails', Detail: 'it has no certificate', Cause: 'certificate' })
     await plain.deploy(web('web:2'))
-    assert.equal(plain.proofOf(2), 'started, but its site cannot be reached; no data was checked')
+    assert.equal(plain.proofOf(2), 'started, but its site cannot be reached')
   })
 
   it('does not undo a revision before which nobody has looked, for a fault that may be older', async () => {
@@ -438,7 +438,7 @@ describe('the comparison of a site with its earlier answers', () => {
     await using down = await start()
     down.site.answer = () => behind(error500)
     await down.deploy(web('web:2'))
-    assert.equal(down.proofOf(2), 'started, but its site shows the maintenance page; no data was checked')
+    assert.equal(down.proofOf(2), 'started, but its site shows the maintenance page')
   })
 })
 
@@ -449,7 +449,7 @@ describe('a proof', () => {
   it('tells the sites that cannot be checked from those that do not answer', () => {
     assert.equal(
       describeSites(answers, { State: 'unchecked', Detail: 'UDP' }),
-      'started, and 1 of its 2 sites answers (1 cannot be checked); no data was checked',
+      'started, and 1 of its 2 sites answers (1 cannot be checked)',
     )
   })
 
@@ -458,11 +458,11 @@ describe('a proof', () => {
     assert.deepEqual(
       [[], [answers, answers], [answers, asleep], [asleep], [asleep, badProxy]].map((all) => describeSites(...all)),
       [
-        'started; it has no site, and no data was checked',
-        'started, and its sites answer; no data was checked',
-        'started, and 1 of its 2 sites answers; no data was checked',
-        'started, but its site sleeps, and was not asked; no data was checked',
-        'started, but its sites are not known to answer; no data was checked',
+        'started; it has no site',
+        'started, and its sites answer',
+        'started, and 1 of its 2 sites answers',
+        'started, but its site sleeps, and was not asked',
+        'started, but its sites are not known to answer',
       ],
     )
   })

@@ -39,7 +39,7 @@ describe('a revision of an earlier release', () => {
   it('has worked by a proof that says that its sites were not asked', () => {
     for (const fields of [{}, { outcome: 'failed', hasWorked: true }] as const) {
       const { proof } = upgradeRevision(fields)
-      assert.equal(proof && describeProof(proof), 'started; its sites were not asked, and no data was checked')
+      assert.equal(proof && describeProof(proof), 'started; its sites were not asked')
     }
     for (const outcome of ['running', 'failed', 'rolled_back', 'superseded'] as const)
       assert.equal(upgradeRevision({ outcome }).proof, undefined)

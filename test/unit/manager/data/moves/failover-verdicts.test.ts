@@ -70,9 +70,7 @@ describe('the verdict on a failover', () => {
       assert.deepEqual([swarm.nodesOf(service).includes('n2'), listOutcomes()], [true, [`${kind} ${name} running`]])
       await standby.pass(15_000)
       assert.deepEqual([listOutcomes(), listProblems()], [[`${kind} ${name} completed`], []])
-      assert.deepEqual(events, [
-        `completed: After the failover, ${name} has started, and its site answers; no data was checked.`,
-      ])
+      assert.deepEqual(events, [`completed: After the failover, ${name} has started, and its site answers.`])
     })
 
     it(`is the same in the record, the event and the problem of a ${kind} that fails, until that recovers`, async () => {

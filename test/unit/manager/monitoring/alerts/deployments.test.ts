@@ -76,7 +76,7 @@ describe('messages about deployments', () => {
     )
     await shop.rollBack(1)
     assert.deepEqual(await shop.hear(), [
-      'DEPLOYED stack shop, revision 4 | Commit aaaaaaa-dirty (Open) | It is a rollback to revision 1. After the rollback, shop has started; it has no site, and no data was checked.',
+      'DEPLOYED stack shop, revision 4 | Commit aaaaaaa-dirty (Open) | It is a rollback to revision 1. After the rollback, shop has started; it has no site.',
     ])
     assert.equal(shop.store.view().count('deploymentReport'), 0)
   })

@@ -288,7 +288,7 @@ describe('the set of problems', function () {
     const { message, remedy } = swarm.row('deployment-failed/shop')
     assert.equal(
       message,
-      'The deployment of shop was rolled back: web exited with code 3. After the rollback, shop has started; it has no site, and no data was checked.',
+      'The deployment of shop was rolled back: web exited with code 3. After the rollback, shop has started; it has no site.',
     )
     assert.equal(remedy, 'See "skep service logs web".')
     // A deployment that changes nothing adds no revision, and only clears this status.

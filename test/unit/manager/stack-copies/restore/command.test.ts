@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { errorFields } from '#model/monitoring/failure-message.js'
 import type { LineOptions } from '../../../cli/support/run-line.js'
 import { runCommand } from './run-command.js'
 import { specOf, World } from './world.js'
@@ -34,8 +35,20 @@ describe('the command that restores a stack', () => {
       stdout,
       /until you remove it: shop_data.old on n1.\nTo undo this, run "skep restore shop --at before-2"/,
     )
-    assert.match(stderr, /The restored stack shop does not run: db: /)
+    assert.match(stderr, /The restored stack shop does not run: db was stopped/)
     assert.equal((await run(`backup restore shop --yes --at ${backupId.slice(0, 12)}`)).code, 0)
+  })
+
+  it('says that a copy is sealed if its program exits, and not if the original does', async () => {
+    world.manager.agent.failure = errorFields({ kind: 'exited', exitCode: 1 })
+    world.write('damaged')
+    await world.backUp()
+    const { stderr } = await run('backup restore shop --as old')
+    assert.match(
+      stderr,
+      /old does not run: db exited with code 1\.\nStack old is sealed, so it cannot reach the internet/,
+    )
+    assert.match((await run('backup restore shop --yes')).stderr, /shop does not run: db exited with code 1\.\nSee /)
   })
 
   it('leaves the restore running when it is killed, follows it again without asking, and cancels it on Ctrl-C', async () => {

@@ -55,7 +55,7 @@ describe('skep stack rollback --data', () => {
     await deployAndWrite(world, shopOf(3), 'wednesday')
     for (const { data } of world.keptOn(world.nodeOf('shop_db')).sets.values()) data.set('shop_data', 'damaged')
     const { code, stdout, stderr } = await run('--yes')
-    assert.match(stdout + stderr, /--at before-4".*The restored stack shop does not run: db: /s)
+    assert.match(stdout + stderr, /--at before-4".*The restored stack shop does not run: db was stopped/s)
     assert.equal(code, 1)
     assert.deepEqual([(await run('--yes --to 3')).code, readDisks()], [0, 'wednesday'])
   })

@@ -146,7 +146,7 @@ describe('the return of a removed stack', () => {
     await using world = await deployAndRemove()
     world.disks.set('n1 shop_data', 'damaged')
     const { code, stderr } = await runCommand(world, 'restore shop --at removal')
-    assert.match(stderr, /The restored stack shop does not run: db: /)
+    assert.match(stderr, /The restored stack shop does not run: db was stopped/)
     assert.equal(code, 1)
   })
 
