@@ -101,7 +101,8 @@ describe("another version on a stack's data", function () {
     const files = ['--credentials-file', credentials ?? '', '--recovery-file', join(lab.folder, 'recovery')]
     await host.skep('backup', 'setup', repository ?? '', ...files)
     await exec('echo wax >> /db/rows')
-    assert.match(await skep(0, 'deploy'), /a backup of shop_db is made first/)
+    assert.match(await skep(2, 'deploy', '--plan'), /a backup of shop_db is made first/)
+    await skep(0, 'deploy')
     assert.equal(await exec('ls /db'), 'large')
     const newest = (await host.skep('stack', 'history', '--format', '{{.Number}}', 'shop')).split('\n').at(-1) ?? ''
     const id = /--at (\w{12})/.exec(await host.skep('stack', 'history', 'shop', newest))?.[1]
