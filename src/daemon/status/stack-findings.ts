@@ -52,10 +52,14 @@ export function selectFindings({ Hosts, Between, Services = [] }: DoctorReport, 
   return ['problem', 'warning'].flatMap((level) => found.filter(({ Level }) => Level === level))
 }
 
-function affects(parts: StackParts, finding: StatusFinding, hostId: string | undefined): boolean {
-  const { Level, Code = 'host-fault', Subject, Key = '', ServiceIDs = [] } = finding
-  // Doctor has followed only the visitors of this stack.
-  if (isAboutVisitors(finding) || ServiceIDs.some((id) => parts.serviceIds.has(id))) return true
+/** Whether a problem is about the stack itself, and not about a host or the swarm, which many stacks share. */
+export const hasOwnProblem = (parts: StackParts, findings: readonly StatusFinding[]): boolean =>
+  findings.some((finding) => finding.Level === 'problem' && isAbout(parts, finding) === true)
+
+/** Undefined for a finding about a host or the swarm. */
+function isAbout(parts: StackParts, finding: StatusFinding): boolean | undefined {
+  const { Code, Subject, Key = '', ServiceIDs = [] } = finding
+  if (ServiceIDs.some((id) => parts.serviceIds.has(id))) return true
   const { Kind: kind, ID: id = '' } = Subject ?? {}
   if (Code === 'volume-kept-aside') return Key === parts.name
   if (kind === 'stack') return id === parts.name
@@ -68,9 +72,17 @@ function affects(parts: StackParts, finding: StatusFinding, hostId: string | und
   if (Code === 'container-restarting') return parts.containerNames.has(Key)
   if (Code === 'start-failing' && Key.startsWith('container'))
     return parts.containerNames.has(Key.replace('container/', ''))
+  return undefined
+}
+
+function affects(parts: StackParts, finding: StatusFinding, hostId: string | undefined): boolean {
+  const { Level, Code = 'host-fault', Subject } = finding
+  // Doctor has followed only the visitors of this stack.
+  const isOwn = isAboutVisitors(finding) || isAbout(parts, finding)
+  if (isOwn !== undefined) return isOwn
   if (Level !== 'problem' || unrelatedCodes.includes(Code)) return false
   if (Code === 'proxy-failed') return parts.routes.size > 0
-  const nodeId = kind === 'node' ? id : hostId
+  const nodeId = Subject?.Kind === 'node' ? (Subject.ID ?? '') : hostId
   if (nodeId === undefined) return parts.serviceIds.size > 0
   return parts.nodeIds.has(nodeId) || (entranceCodes.includes(Code) && parts.routes.size + parts.ports.size > 0)
 }

@@ -31,7 +31,7 @@ import type { HostParts } from '../host-parts.js'
 import { selectProjects, selectsService, type Sites } from '../sites/sites.js'
 import { readForecast } from './forecast.js'
 import { listOtherData, listProjectData, withoutRepeats } from './stack-data.js'
-import { selectFindings, type StackParts } from './stack-findings.js'
+import { hasOwnProblem, selectFindings, type StackParts } from './stack-findings.js'
 
 export interface StatusDeps {
   parts: Pick<HostParts, 'engine'>
@@ -89,14 +89,19 @@ async function readStore(deps: StatusDeps, wanted: Selection, { asksDoctor, sign
       : notFound(`stack ${wanted.stack} not found: "skep status" lists all`)
   const asked = deps.sites.check(signal, selection)
   const foreseen = foresee(deps, view, subjects, asksDoctor)
-  const [report, Stacks] = await Promise.all([
+  const [report, statuses] = await Promise.all([
     asksDoctor
       ? deps.doctor.examineAll(signal, selection, asked, foreseen)
       : asked.then((sites) => withSiteFindings({ Hosts: [], Between: [] }, sites)),
     describeSubjects(deps, view, subjects, asked, foreseen),
   ])
-  const parts = wanted.stack === undefined ? undefined : listParts(view, wanted.stack, subjects, Stacks, deps)
-  return { Hostname: hostname(), Role, Stacks, Findings: selectFindings(report, parts) }
+  const parts = wanted.stack === undefined ? undefined : listParts(view, wanted.stack, subjects, statuses, deps)
+  const Findings = selectFindings(report, parts)
+  const Stacks = statuses.map((one, at) => {
+    const own = listParts(view, one.Name, subjects.slice(at, at + 1), [one], deps)
+    return hasOwnProblem(own, Findings) ? { ...one, HasProblem: true as const } : one
+  })
+  return { Hostname: hostname(), Role, Stacks, Findings }
 }
 
 /** Doctor's warnings come from the same forecast. */

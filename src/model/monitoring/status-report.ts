@@ -31,6 +31,8 @@ export interface StackStatus {
   Name: string
   /** A `service` is outside of stacks, and a `project` is a Compose project on the host that was asked. */
   Kind: 'stack' | 'service' | 'project'
+  /** Set if one of the report's problems is about its own services, data or sites. */
+  HasProblem?: true
   Sites: Site[]
   /** The newest first. There are several while tasks of different versions run, and none without a history. */
   Versions: RunningVersion[]

@@ -149,7 +149,7 @@ describe('skep status', function () {
       [1],
     )
     assert.match(
-      (await manager.trySkep('status')).stdout,
+      (await manager.trySkep('status', 'blog')).stdout,
       /data +blog_rows on h\d +copy is \d+ s old: standby copy on h\d/,
     )
   })

@@ -5,7 +5,7 @@ import { statusText } from '#cli/commands/status/status-text.js'
 import { mergeLosses, type HostLoss, type LossCause } from '#model/monitoring/host-loss.js'
 import type { StackStatus, StatusReport } from '#model/monitoring/status-report.js'
 
-const view = { columns: 80, rows: Infinity, stack: undefined, nowMs: 0 }
+const view = { columns: 80, stack: undefined, nowMs: 0 }
 const runs = {
   Outcome: 'runs',
   Causes: [],
@@ -76,7 +76,7 @@ describe('what skep status says of the loss of a host', () => {
 
   it('has a column in the table of many stacks', () => {
     const stacks = [stackWith(3), stackWith(3, down(noCopy('db'))), stackWith(3, { Outcome: 'back' })]
-    const rows = statusText(reportOf(...stacks), { ...view, rows: 10 })
+    const rows = statusText(reportOf(...stacks), view)
       .split('\n')
       .slice(2, 6)
     assert.deepEqual(

@@ -6,7 +6,7 @@ import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 
 const Since = '2020-01-04T22:41:00Z'
-const view = { columns: 80, rows: 24, stack: undefined, nowMs: Date.parse('2021-01-01') }
+const view = { columns: 80, stack: undefined, nowMs: Date.parse('2021-01-01') }
 const site = (Address: string, State: Site['State'] = 'answers', Detail = ''): Site => ({
   Kind: 'route',
   Address,
@@ -90,30 +90,71 @@ describe('skep status', () => {
         Backup: { State: 'off', Missing: [], Copy: { Original: 'shop', IsFork: false, Egress: [] } },
       }),
     ]
-    const print = (rows: number): string =>
-      statusText(report(stacks), { ...view, rows, nowMs: new Date(2021, 0, 1, 12).getTime() })
-    assert.deepEqual(print(100).match(/^ {2}(last|note).*/gm), [
+    const print = (asked?: string): string =>
+      statusText(report(stacks), { ...view, stack: asked, nowMs: new Date(2021, 0, 1, 12).getTime() })
+    assert.deepEqual(print('shop').match(/^ {2}(last|note).*/gm), [
       '  last  backup today at 03:00',
       '  last  test: restored on Sunday, in 94 s',
       '  note  no backup of /srv/db: run "skep backup setup"',
       '  note  sealed copy of shop: no way out, and no backups',
     ])
-    assert.match(print(10), /BACKUP\nshop .* 9 hours\nblog .* none\nstaging .* sealed\n/)
+    assert.match(print(), /BACKUP\nshop .* 9 hours\nblog .* none\nstaging .* sealed\n/)
   })
 
-  it('gives each of 30 stacks one row of a terminal, the failing one first, and hides nothing from a pipe', () => {
-    const stacks = Array.from({ length: 29 }, (_, at) => stack(`preview-of-a-branch-with-a-very-long-name-${at}`))
-    stacks.push(stack('shop', { Sites: [site('https://shop.test', 'fails', 'status 502')], Data: [data] }))
-    const lines = statusText(report(stacks), view).split('\n')
-    assert.match(lines[3] ?? '', /^shop +1 of 1 DOWN +#7 3f2a9c1 +2020-01-04 +none$/)
-    assert.equal(lines[4], '  https://shop.test: status 502')
-    assert.equal(lines.filter((line) => /answers +#7 3f2a9c1 +2020-01-04 +40 s old$/.test(line)).length, 29)
-    const piped = statusText(report(stacks), { ...view, rows: Infinity }).split('\n')
-    assert.equal(piped.filter((line) => line.includes('https://')).length, 30)
+  it('gives each healthy one of several stacks a line, and details to one with a problem', () => {
+    const failing = stack('shop', { Sites: [site('https://shop.test', 'fails', 'status 502')], Data: [] })
+    const stacks = [stack('blog'), stack('queue', { HasProblem: true, Sites: [], Data: [] }), failing, stack('wiki')]
+    assert.deepEqual(statusText(report(stacks), view).split('\n').slice(2, -3), [
+      'NAME  SITES    VERSION     SINCE       COPY ELSEWHERE',
+      'blog  answers  #7 3f2a9c1  2020-01-04  40 s old',
+      'wiki  answers  #7 3f2a9c1  2020-01-04  40 s old',
+      '"skep status STACK" shows each site and piece of data.',
+      '',
+      'shop',
+      '  runs  revision 7 since 2020-01-04: 3f2a9c1 Fix the cart',
+      '  site  https://shop.test  NO ANSWER: status 502',
+      '',
+      'queue',
+      '  runs  revision 7 since 2020-01-04: 3f2a9c1 Fix the cart',
+    ])
+  })
+
+  it('stays short if all of 40 stacks have a problem, and names each', () => {
+    const stacks = Array.from({ length: 40 }, (_, at) => stack(`app${at}`, { HasProblem: true }))
+    const text = statusText(report(stacks), view)
+    assert.deepEqual(text.match(/^app\d+$/gm), ['app0', 'app1', 'app2'])
+    assert.equal(text.match(/^app\d+ +answers /gm)?.length, 37)
+    assert.match(text, /^Also with a problem: app3, app4,[^]* app39\.$/m)
+  })
+
+  it('leaves out details on a narrow screen, and cuts no name', () => {
+    const names = [1, 2].map((at) => `preview-of-a-branch-with-a-very-long-name-${at}`)
+    const print = (columns: number): string[] =>
+      statusText(report(names.map((name) => stack(name))), { ...view, columns }).match(/^preview.*/gm) ?? []
     assert.deepEqual(
-      [...lines, ...piped].filter((line) => line.length > 80),
-      [],
+      print(100),
+      names.map((name) => `${name}  answers  #7 3f2a9c1  2020-01-04  40 s old`),
     )
+    assert.deepEqual(
+      print(80),
+      names.map((name) => `${name}  answers  #7 3f2a9c1  40 s old`),
+    )
+    assert.deepEqual(
+      print(40),
+      names.map((name) => `${name}  answers  #7       40 s old`),
+    )
+  })
+
+  it("wraps a long warning, a commit's subject and a line of a log, and loses no word", () => {
+    const words = `${'many words '.repeat(12)}END`
+    const Findings: StatusFinding[] = [
+      { Check: '', Level: 'problem', Message: 'down', Failure: { Kind: 'not-ready', TaskID: 't' } },
+      { Check: '', Level: 'warning', Message: words },
+    ]
+    const shop = stack('shop', { Versions: [{ Revision: 1, Commit: 'a', Subject: words, Since, Services: [] }] })
+    const text = statusText(report([shop], { Findings }), { ...view, logs: new Map([['t', [words]]]) })
+    assert.equal(text.match(/END$/gm)?.length, 3)
+    assert.doesNotMatch(text, /.{81}/)
   })
 
   it("shows control characters as text, and keeps a remedy's command on one line", () => {

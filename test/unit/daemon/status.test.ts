@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { withSiteFindings } from '#daemon/doctor/site-findings.js'
 import { groupPorts, type Port } from '#daemon/sites/port-kinds.js'
-import { selectFindings } from '#daemon/status/stack-findings.js'
+import { hasOwnProblem, selectFindings } from '#daemon/status/stack-findings.js'
 import { readStatus, type StatusDeps } from '#daemon/status/status.js'
 import type { DoctorReport, Finding } from '#model/monitoring/doctor-report.js'
 import type { Site } from '#model/monitoring/site.js'
@@ -99,6 +99,12 @@ describe('the status of stacks', () => {
       messagesOf(selectFindings(report, parts)),
       all.filter((one) => one[0] === '+'),
     )
+    const asProblems = selectFindings(report).map((one) => ({ ...one, Level: 'problem' as const }))
+    assert.deepEqual(
+      messagesOf(asProblems.filter((one) => hasOwnProblem(parts, [one]))),
+      ['port', 'service', 'volume', 'route', 'stack'].map((kind) => `+ its ${kind}`),
+    )
+    assert.equal(hasOwnProblem(parts, [problem('', { Level: 'warning', ...about('stack', 'shop') })]), false)
   })
 
   it('has a problem for each failing site, unless its service has one already', () => {

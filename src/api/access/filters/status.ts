@@ -12,7 +12,7 @@ export function filterStatus(scope: Scope, report: StatusReport): StatusReport {
   return {
     ...pick(report, 'Hostname', 'Role', 'WhyStale'),
     Stacks: report.Stacks.map((stack) => ({
-      ...pick(stack, 'Name', 'Kind', 'Sites', 'Versions'),
+      ...pick(stack, 'Name', 'Kind', 'HasProblem', 'Sites', 'Versions'),
       Data: filterProtection(scope, stack.Data),
       ...(stack.Backup && { Backup: filterBackup(scope, stack.Backup) }),
       ...(stack.HostLosses && { HostLosses: stack.HostLosses.map((loss) => filterLoss(scope, loss)) }),

@@ -1,18 +1,12 @@
-import { escapeControls, fitToColumns, textWidth } from '../../terminal-text.js'
+import { escapeControls, textWidth } from '../../terminal-text.js'
 
 export interface View {
   columns: number
-  /** Infinite unless the output is a terminal. */
-  rows: number
   /** The stack that was asked for. */
   stack: string | undefined
   nowMs: number
   /** The last lines of the tasks that problems are about, by task. */
   logs?: ReadonlyMap<string, readonly string[]>
-}
-
-export function cut(text: string, columns: number): string {
-  return textWidth(text) <= columns ? text : `${fitToColumns(text, columns - 1)}…`
 }
 
 export const pad = (text: string, columns: number): string => text + ' '.repeat(Math.max(0, columns - textWidth(text)))

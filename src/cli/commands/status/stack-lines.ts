@@ -1,5 +1,4 @@
-/** The two forms of a stack in `skep status`: a block with a line for each site and piece of data, or one row of a table. */
-import { durationAtMost } from '#base/human-duration.js'
+/** A stack in detail: a block with a line for each version, site and piece of data. */
 import { listSome } from '#base/list-some.js'
 import { describeBackups } from '#model/backups/backup-summary.js'
 import { describeUndo } from '#model/backups/undo-summary.js'
@@ -10,7 +9,6 @@ import {
   describeNewestCopy,
   describeStopped,
   describeVersion,
-  hasFailingSite,
   nameData,
   type RunningVersion,
   type StackStatus,
@@ -18,15 +16,14 @@ import {
 import { withoutStack } from '#model/stacks/revision-text.js'
 import { escapeControls, textWidth } from '../../terminal-text.js'
 import { localMinute } from '../../units.js'
-import { lossLines, sumUpLosses } from './loss-lines.js'
-import { cut, pad, wrapAfter, type View } from './lines.js'
+import { lossLines } from './loss-lines.js'
+import { pad, wrapAfter, type View } from './lines.js'
 
 const kindNotes = { stack: '', service: ' (service)', project: ' (Compose project)' }
 const nameColumnsMax = 32
-const allColumnsMin = 100
 const halfYearMs = 182 * 86_400_000
 
-function describeSince({ Since }: RunningVersion, nowMs: number): string {
+export function describeSince({ Since }: RunningVersion, nowMs: number): string {
   const ms = Date.parse(Since)
   return nowMs - ms < halfYearMs ? localMinute(ms) : Since.slice(0, 10)
 }
@@ -76,98 +73,7 @@ function versionLines({ Name, Kind, Versions, Stopped }: StackStatus, { columns,
     if (commit === '') return [head]
     return textWidth(head + commit) + 10 <= columns ? [`${head}: ${commit}`] : [head, commit]
   })
-  return [...(isMixed ? ['MIXED VERSIONS'] : []), ...lines].map((line, at) =>
-    cut(`  ${at === 0 ? verb : '    '}  ${escapeControls(line)}`, columns),
+  return [...(isMixed ? ['MIXED VERSIONS'] : []), ...lines].flatMap((line, at) =>
+    wrapAfter(`  ${at === 0 ? verb : '    '}  `, line, columns),
   )
-}
-
-/** Stacks whose sites fail come first, and each such site has a line of its own. */
-export function tableLines(stacks: readonly StackStatus[], { columns, nowMs }: View): string[] {
-  const sorted = stacks.toSorted((a, b) => Number(hasFailingSite(b)) - Number(hasFailingSite(a)))
-  const cellsOf = (stack: StackStatus): string[] => {
-    const [newest] = stack.Versions
-    const since = newest ? describeSince(newest, nowMs) : '-'
-    return [
-      stack.Name,
-      sumUpSites(stack),
-      sumUpVersions(stack),
-      since,
-      sumUpData(stack),
-      sumUpBackup(stack, nowMs),
-      sumUpLosses(stack),
-    ]
-  }
-  const hasBackups = stacks.some((stack) => sumUpBackup(stack, nowMs) !== '-')
-  const hasLosses = stacks.some(({ HostLosses }) => HostLosses)
-  // A narrow screen has no room for all seven columns.
-  const hasSince = !hasBackups || !hasLosses || columns >= allColumnsMin
-  const titles = [
-    'NAME',
-    'SITES',
-    'VERSION',
-    hasSince && 'SINCE',
-    'COPY ELSEWHERE',
-    hasBackups && 'BACKUP',
-    hasLosses && 'HOST LOST',
-  ]
-  const header = titles.filter((title) => title !== false)
-  const rows = [header, ...sorted.map((stack) => cellsOf(stack).filter((_, at) => titles[at]))].map((cells) =>
-    cells.map((cell) => escapeControls(cell)),
-  )
-  const widths = header.map((_, at) => Math.max(...rows.map((cells) => textWidth(cells[at] ?? ''))))
-  const excess = (): number => widths.reduce((sum, width) => sum + width + 2, -2) - columns
-  for (const at of [2, 0])
-    widths[at] = Math.max(
-      Math.min((hasBackups || hasLosses) && at === 2 ? 7 : 12, widths[at] ?? 0),
-      (widths[at] ?? 0) - Math.max(0, excess()),
-    )
-  return rows.flatMap((cells, index) => [
-    cells
-      .map((cell, at) => pad(cut(cell, widths[at] ?? 0), widths[at] ?? 0))
-      .join('  ')
-      .trimEnd(),
-    ...(sorted[index - 1]?.Sites ?? [])
-      .filter(({ State }) => State === 'fails')
-      .flatMap((site) => wrapAfter('  ', `${siteName(site)}: ${site.Detail}`, columns)),
-  ])
-}
-
-function sumUpSites({ Sites, Stopped }: StackStatus): string {
-  const countOf = (state: Site['State']): number => Sites.filter(({ State }) => State === state).length
-  if (Stopped?.IsWhole) return 'stopped'
-  if (Sites.length === 0) return '-'
-  if (countOf('fails') > 0) return `${countOf('fails')} of ${Sites.length} DOWN`
-  const state = (['maintenance', 'pending', 'stopped', 'asleep'] as const).find((one) => countOf(one) > 0)
-  if (state) return countOf(state) === Sites.length ? state : `${countOf(state)} ${state}`
-  if (countOf('unchecked') > 0) return `${countOf('unchecked')} not checked`
-  return Sites.length === 1 ? 'answers' : `${Sites.length} answer`
-}
-
-function sumUpVersions({ Kind, Versions }: StackStatus): string {
-  const [version] = Versions
-  if (Versions.length > 1) return 'MIXED'
-  if (!version || Kind === 'project') return Kind === 'project' ? 'Compose' : '-'
-  if (version.Revision === undefined) return describeVersion(version)
-  const hasFailed = version.Outcome === 'failed' || version.Outcome === 'rolled_back'
-  return `#${version.Revision} ${hasFailed ? 'failed' : describeCommit(version)}`.trim()
-}
-
-/** Shows the worst case: data without a copy, or else the oldest copy. */
-function sumUpData({ Data }: StackStatus): string {
-  const without = Data.filter(losesEverything).length
-  if (Data.length === 0) return '-'
-  if (without > 0) return without === Data.length ? 'none' : `none for ${without} of ${Data.length}`
-  const ages = Data.flatMap(({ LossSeconds }) => LossSeconds ?? [])
-  return ages.length > 0 ? `${durationAtMost(Math.max(...ages))} old` : 'other members'
-}
-
-/** Shows the worst that there is to say, or else the age of the last backup. */
-function sumUpBackup({ Backup }: StackStatus, nowMs: number): string {
-  const { State = 'none', LastTime, Missing = [], Test, Copy } = Backup ?? {}
-  if (Copy) return Copy.IsFork ? 'fork' : 'sealed'
-  if (State === 'failed' || Test?.Passed === false) return 'FAILED'
-  if (State === 'overdue') return 'OVERDUE'
-  if (Missing.length > 0) return LastTime === undefined ? 'none' : 'partial'
-  if (State !== 'ok' || LastTime === undefined) return State === 'none' ? '-' : State
-  return durationAtMost(Math.max(1, Math.ceil((nowMs - Date.parse(LastTime)) / 1000)))
 }

@@ -2,24 +2,52 @@ import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
 import { losesEverything } from '#model/data/protection.js'
 import type { SiteState } from '#model/monitoring/site.js'
-import type { StatusFinding, StatusReport } from '#model/monitoring/status-report.js'
-import { escapeControls } from '../../terminal-text.js'
-import { count, cut, wrapAfter, type View } from './lines.js'
-import { blockLines, tableLines } from './stack-lines.js'
+import {
+  hasFailingSite,
+  type StackStatus,
+  type StatusFinding,
+  type StatusReport,
+} from '#model/monitoring/status-report.js'
+import { splitIntoRows } from '../../terminal-text.js'
+import { count, wrapAfter, type View } from './lines.js'
+import { blockLines } from './stack-lines.js'
+import { tableLines } from './stack-table.js'
 
-const shownMax = { problem: 8, warning: 3 }
+const shownMax = { problem: 8, warning: 3, block: 3 }
 
-/** The report for people. If the stacks do not fit on the screen, each gets one row. The verdict is last, where it stays visible. */
+/** The report for people. The problems and the verdict are last, where they stay visible. */
 export function statusText(report: StatusReport, view: View): string {
-  const { Stacks } = report
-  const head = wrapAfter('', describeScope(report, view), view.columns)
-  const tail = [findingLines(report.Findings, view), wrapAfter('', sumUp(report), view.columns)]
-  const join = (parts: readonly string[][]): string[] =>
-    parts.filter((lines) => lines.length > 0).flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]))
-  const whole = join([head, ...Stacks.map((stack) => blockLines(stack, view)), ...tail])
-  if (whole.length < view.rows || Stacks.length <= 2) return `${whole.join('\n')}\n`
-  const table = [...tableLines(Stacks, view), '"skep status STACK" shows each site and piece of data.']
-  return `${join([head, table, ...tail]).join('\n')}\n`
+  const parts = [
+    wrapAfter('', describeScope(report, view), view.columns),
+    ...stackParts(report.Stacks, view),
+    findingLines(report.Findings, view),
+    wrapAfter('', sumUp(report), view.columns),
+  ]
+  return parts.flatMap((lines) => (lines.length > 0 ? `${lines.join('\n')}\n` : [])).join('\n')
+}
+
+/** A daemon of the previous release sets no `HasProblem`, and a fault becomes a problem only once it has lasted. */
+const needsAttention = (stack: StackStatus): boolean =>
+  stack.HasProblem === true ||
+  hasFailingSite(stack) ||
+  stack.Backup?.State === 'failed' ||
+  stack.Backup?.State === 'overdue' ||
+  stack.Backup?.Test?.Passed === false
+
+/** Of several stacks, only the first few with a problem get a block, because one lost host can give all of them one. */
+function stackParts(stacks: readonly StackStatus[], view: View): string[][] {
+  if (stacks.length < 2 || view.stack !== undefined) return stacks.map((stack) => blockLines(stack, view))
+  const troubled = stacks
+    .filter(needsAttention)
+    .toSorted((a, b) => Number(hasFailingSite(b)) - Number(hasFailingSite(a)))
+  const [detailed, others] = [troubled.slice(0, shownMax.block), troubled.slice(shownMax.block)]
+  const rows = [...stacks.filter((stack) => !needsAttention(stack)), ...others]
+  const more = `Also with a problem: ${others.map(({ Name }) => Name).join(', ')}.`
+  return [
+    rows.length > 0 ? [...tableLines(rows, view), '"skep status STACK" shows each site and piece of data.'] : [],
+    ...detailed.map((stack) => blockLines(stack, view)),
+    others.length > 0 ? wrapAfter('', more, view.columns) : [],
+  ]
 }
 
 function describeScope({ Hostname: host, Role, Stacks, WhyStale }: StatusReport, { stack }: View): string {
@@ -34,7 +62,7 @@ function describeScope({ Hostname: host, Role, Stacks, WhyStale }: StatusReport,
   return Stacks.length > 0 ? `All stacks, checked from ${host}.${stale}` : `There are no stacks yet.${stale}`
 }
 
-/** Warnings get one line each, so that they never push a problem off the screen. Those that tell of lost writes are always shown in full. */
+/** Only a few warnings are shown, so that they never push a problem off the screen. All that tell of lost writes are. */
 function findingLines(findings: readonly StatusFinding[], { columns, logs }: View): string[] {
   const merged = mergeHosts(findings)
   const problems = merged.filter(({ Level }) => Level === 'problem')
@@ -47,18 +75,24 @@ function findingLines(findings: readonly StatusFinding[], { columns, logs }: Vie
       .slice(0, shownMax.problem)
       .flatMap(({ Message, Remedy, Failure }) => [
         ...wrapAfter('PROBLEM  ', Message, columns),
-        ...(logs?.get(Failure?.TaskID ?? '') ?? []).map((line) => cut(`         | ${line}`, columns)),
+        ...(logs?.get(Failure?.TaskID ?? '') ?? []).flatMap((line) => logRows(line, columns)),
         ...(Remedy === undefined ? [] : wrapAfter('         -> ', Remedy, columns)),
       ]),
     ...losses.flatMap((one) => [
       ...wrapAfter('WARNING  ', one.Message, columns),
       ...(one === newestKept && one.Remedy !== undefined ? wrapAfter('         -> ', one.Remedy, columns) : []),
     ]),
-    ...warnings.slice(0, shownMax.warning).map(({ Message }) => cut(`WARNING  ${escapeControls(Message)}`, columns)),
+    ...warnings.slice(0, shownMax.warning).flatMap(({ Message }) => wrapAfter('WARNING  ', Message, columns)),
   ]
   const hidden = Math.max(0, problems.length - shownMax.problem) + Math.max(0, warnings.length - shownMax.warning)
   if (hidden > 0) lines.push(`         "skep doctor" shows ${hidden} more.`)
   return lines
+}
+
+/** A program's line keeps its blanks, so it is not wrapped at words. */
+function logRows(line: string, columns: number): string[] {
+  const head = '         | '
+  return splitIntoRows(line, columns - head.length).map((row) => head + row)
 }
 
 /** The newest first, and one of each kind before a second of any. One without a time has only just been found. */

@@ -10,7 +10,7 @@ export const status = verb({
   maxArgs: 1,
   summary: 'Show whether the sites answer, what runs, and copies of the data',
   details:
-    'Sends a request to each HTTP route and a connection to each published port. Shows the version that runs, the problems, and the newest copy of each volume and directory on another host. Without STACK it shows all stacks, other services and Compose projects, in whichever directory you are. Exits with 1 if there is a problem, as "skep doctor" does. With STACK, only those that affect this stack count.',
+    'Sends a request to each HTTP route and a connection to each published port. Shows the version that runs, the problems, and the newest copy of each volume and directory on another host. Without STACK it shows all stacks, other services and Compose projects, in whichever directory you are. Of several, each gets one line unless it has a problem. Exits with 1 if there is a problem, as "skep doctor" does. With STACK, only those that affect this stack count.',
   flags: { format: flag.string('Print as "text" or "json"', { default: 'text' }) },
   async run({ context, flags, args: [stack] }) {
     const { api, stdout, clock, signal } = context
@@ -18,12 +18,11 @@ export const status = verb({
       throw invalid(`invalid format "${flags.format}": use text or json`)
     if (stack === '') throw invalid('the name of the stack is empty: leave it out to see all')
     const report = await api.system.status({ stack }, signal)
-    const screen = { columns: stdout.columns || 80, rows: stdout.isTTY ? stdout.rows || 24 : Infinity }
     stdout.write(
       flags.format === 'json'
         ? `${JSON.stringify(report, undefined, 4)}\n`
         : statusText(report, {
-            ...screen,
+            columns: stdout.columns || 80,
             stack,
             nowMs: clock.nowMs(),
             logs: await readStartLogs(context, report.Findings),
