@@ -31,10 +31,13 @@ export function normalizeMomentChoice(at: string, nowMs: number): string {
 }
 
 /**
- * The moment with that id, or the last one up to that time. `moments` has the newest first. No time chooses an old copy,
- * which has only some volumes, nor what a restore has replaced, which somebody did not want. Nor does it choose a standby
- * copy, which may be of a later time when the restore begins.
+ * No time chooses an old copy, which has only some volumes, nor what a restore has replaced, which somebody did not want.
+ * Nor does it choose a standby copy, which may be of a later time when the restore begins.
  */
+export const isChosenByTime = ({ Kind }: StackMomentJson): boolean =>
+  !['old-copy', 'replaced', 'standby'].includes(Kind)
+
+/** The moment with that id, or the last one up to that time. `moments` has the newest first. */
 export function chooseMoment(
   moments: readonly StackMomentJson[],
   stack: string,
@@ -54,7 +57,7 @@ export function chooseMoment(
     throw invalid(
       `${formatZonedTime(timeMs)} is in the future: it is now ${formatZonedTime(nowMs)}. Check the time zone, or give an age such as 2h`,
     )
-  const whole = moments.filter(({ Kind }) => !['old-copy', 'replaced', 'standby'].includes(Kind))
+  const whole = moments.filter(isChosenByTime)
   const found = whole.find(({ Time }) => Date.parse(Time) <= endOfChoiceMs(choice))
   if (found) return found
   const first = whole.at(-1)

@@ -4,36 +4,43 @@ import { listSome } from '#base/list-some.js'
 import { formatLocalTime } from '#base/local-time.js'
 import { shortId } from '#base/short-id.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
-import { foldIncrementals, withFolded } from '#model/backups/fold-incrementals.js'
+import { withFolded } from '#model/backups/fold-incrementals.js'
 import { describeBackupReason, type MomentListJson, type StackMomentJson } from '#model/backups/stack-moment.js'
 import type { Context } from '../../context.js'
 import { renderTable } from '../../table.js'
 import { escapeInLines } from '../../terminal-text.js'
+import { describeGroup, groupMoments } from './moment-groups.js'
 
 export function printMoments({ stdout }: Context, stack: string, { Moments, IsRemoved }: MomentListJson): void {
   if (Moments.length === 0) {
     stdout.write(`Stack ${stack} has no moment to return to yet. Take one with "skep stack snapshot ${stack}".\n`)
     return
   }
-  const rows = foldIncrementals(Moments).map((one) => [
+  const { single, groups } = groupMoments(Moments)
+  const rows = single.map((one) => [
     one.ID,
-    // As `--at` takes it. It has seconds, so that it chooses its own row.
-    formatLocalTime(Date.parse(one.Time)),
+    timeOf(one),
     withFolded(one.Reason, one.folded),
     listSome(one.Places),
     one.Bytes > 0 ? humanSize(one.Bytes, 3) : '',
     listSome(one.Lacks),
   ])
-  const withLacks = Moments.some(({ Lacks }) => Lacks.length > 0)
+  const withLacks = single.some(({ Lacks }) => Lacks.length > 0)
   const table = [['ID', 'TIME', 'REASON', 'KEPT ON', 'SIZE', 'LACKS'], ...rows].map((row) =>
     row.slice(0, withLacks ? 6 : 5),
   )
   stdout.write(renderTable(table))
-  if (stdout.isTTY)
-    stdout.write(
-      `\n${IsRemoved ? `Stack ${stack} is removed. ` : ''}Go back with --at ID. Add --as NAME to open that moment beside ${stack}.\n`,
-    )
+  const removed = IsRemoved ? `Stack ${stack} is removed. ` : ''
+  if (groups.length > 0) {
+    const ofGroups = groups.map((group) => [timeOf(group.at(-1) ?? group[0]), timeOf(group[0]), describeGroup(group)])
+    stdout.write(`\n${renderTable([['FROM', 'TO', 'OTHER MOMENTS'], ...ofGroups])}`)
+    stdout.write(`\n${removed}Go back with --at ID or --at "TIME". --format json lists all ${Moments.length}.\n`)
+  } else if (stdout.isTTY)
+    stdout.write(`\n${removed}Go back with --at ID. Add --as NAME to open that moment beside ${stack}.\n`)
 }
+
+/** As `--at` takes it. It has seconds, so that it chooses its own row. */
+const timeOf = ({ Time }: StackMomentJson): string => formatLocalTime(Date.parse(Time))
 
 /** With a `place`, the moments are the backups in that repository. Warns of the places that could not be asked. */
 export async function fetchMoments(context: Context, stack: string, place?: BackupPlace): Promise<MomentListJson> {

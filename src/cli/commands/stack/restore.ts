@@ -15,7 +15,7 @@ export const restore = verb({
   topLevel: 'restore',
   summary: 'List the moments to which a stack can return, or return to one',
   details:
-    'Without --at, it lists all moments: snapshots, backups, the removal of the stack, and data that a restore or failover has replaced.\n\nWith --at, it shows its plan, asks, and takes the code and the data back together. A time or age chooses the last snapshot or backup up to then. The replaced data becomes a moment too, so the same command undoes it. It exits with 0 only if the stack runs, and its sites answer.\n\nWith --as, the stack stays as it is, and a sealed copy of that moment starts beside it, from which you can take single rows or files.\n\nA script should use --plan and then --if-plan, whose ID works only once. With --recovery-file, the moments are the backups of another swarm.',
+    'Without --at, it lists the moments: snapshots, backups, the removal of the stack, and data that a restore or failover has replaced. Many are grouped by day, and --format json has each.\n\nWith --at, it shows its plan, asks, and takes the code and the data back together. A time or age chooses the last snapshot or backup up to then. The replaced data becomes a moment too, so the same command undoes it. It exits with 0 only if the stack runs, and its sites answer.\n\nWith --as, the stack stays as it is, and a sealed copy of that moment starts beside it, from which you can take single rows or files.\n\nA script should use --plan and then --if-plan, whose ID works only once. With --recovery-file, the moments are the backups of another swarm.',
   usage: '[STACK]',
   maxArgs: 1,
   flags: {
@@ -24,12 +24,15 @@ export const restore = verb({
     }),
     as: flag.string('Open the moment as a copy under this name', { valueName: 'name' }),
     yes: flag.bool('Do not ask before data is replaced', { short: 'y' }),
+    format: flag.string('Print the list as "text" or "json"', { default: 'text' }),
     ...planFlags,
     ...recoveryFileFlags,
   },
   async run({ context, args: [named], flags }) {
     const original = await stackNameOf(context, named)
-    const { at, as: copy } = flags
+    const { at, as: copy, format } = flags
+    if (format !== 'text' && format !== 'json') throw invalid(`invalid format "${format}": use text or json`)
+    if (format === 'json' && at !== undefined) throw invalid('--format is for the list of moments: leave out --at')
     checkCopyName(original, copy)
     const place = readGivenPlace(flags)
     if (at !== undefined)
@@ -40,7 +43,9 @@ export const restore = verb({
       )
     if (copy !== undefined || flags.yes || flags.plan || flags['if-plan'] !== undefined)
       throw invalid(`name a moment with --at. "skep restore ${original}" lists them`)
-    return printMoments(context, original, await fetchMoments(context, original, place))
+    const list = await fetchMoments(context, original, place)
+    if (format === 'json') return void context.stdout.write(`${JSON.stringify(list, undefined, 4)}\n`)
+    return printMoments(context, original, list)
   },
 })
 
