@@ -8,12 +8,11 @@ import {
   type MountSpec,
 } from '#model/containers/container-spec.js'
 import { isImageReference } from '#model/images/image-reference.js'
+import { variableBytesMax } from '#model/size-limits.js'
 import { forEach, once, type FormCheck } from './check.js'
 import { validateTemplates } from './template-validate.js'
 
 const healthDurationNsMin = 1_000_000
-/** MAX_ARG_STRLEN of Linux, with the name and the final zero byte. No program starts with a longer variable. */
-const variableBytesMax = 128 * 1024
 const mountTypes = ['bind', 'volume', 'tmpfs', 'cluster', 'image', 'npipe']
 
 const ofContainer = (check: (container: ContainerSpec) => unknown): FormCheck =>

@@ -3,6 +3,7 @@ import type { Clock } from '#base/clock.js'
 import { messageOf, StatusError, unavailable } from '#base/errors.js'
 import { TimeSlice } from '#base/time-slice.js'
 import { WatchQueue, type Subscription } from '#base/watch-queue.js'
+import { transactionBytesMax } from '#model/size-limits.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import { eventOf, idOf, type ChangeCodec, type ReleasedAddress, type StoreAction } from './change.js'
 import { readSnapshot, writeSnapshot } from './snapshot.js'
@@ -25,9 +26,6 @@ export interface Proposer {
   /** The Raft term. A proposer that always leads has none. */
   term?(): number
 }
-
-/** The largest transaction: one entry of the log must not hold up the next. */
-const transactionBytesMax = 1.5 * 1024 * 1024
 
 /** With much less, messages crowd the loops out: at 8 ms, a new leader of 5,000 nodes took twice as long to place tasks. */
 const turnBudgetMs = 24

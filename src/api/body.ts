@@ -5,11 +5,12 @@ import { invalid, messageOf } from '#base/errors.js'
 import { requireShallow } from '#base/json-depth.js'
 import { TimeSlice } from '#base/time-slice.js'
 import type { Check } from '#model/schema/json-check.js'
+import { requestBytesMax } from '#model/size-limits.js'
 import { jsonFault } from './json-fault.js'
 import { checkReviewedJson } from './unambiguous-request.js'
 
 /** More than the largest config (1,000 KiB, larger in base 64) with its labels. Streamed bodies have no limit. */
-export const jsonBytesMax = 4 * 1024 * 1024
+export const jsonBytesMax = requestBytesMax
 /**
  * How much of a larger body is read and discarded, because most clients read the response only after they sent
  * everything.

@@ -15,6 +15,26 @@ export const nestedTooDeeply = `more than ${yamlDepthMax} lists and mappings wit
 
 export type YamlOptions = Yaml.ParseOptions & Yaml.DocumentOptions & Yaml.SchemaOptions
 
+/** The first error of the library. */
+export interface YamlFailure {
+  code: Yaml.ErrorCode
+  message: string
+  offset: number
+  lines: Yaml.LineCounter
+  /** As far as it could be read. */
+  document?: Yaml.Document.Parsed
+}
+
+export interface SyntaxMistake {
+  line: number
+  message: string
+}
+
+const inLibraryWords = ({ lines, offset, message }: YamlFailure): SyntaxMistake => ({
+  line: lines.linePos(offset).line,
+  message,
+})
+
 /**
  * Parses YAML within the limits above, with the layers of the library (its manual, "Parsing YAML"). Throws `invalid`
  * with the file and the line of the first mistake.
@@ -24,6 +44,7 @@ export function parseYamlDocuments(
   file: string,
   text: string,
   options: YamlOptions = {},
+  explain = inLibraryWords,
 ): { documents: Yaml.Document.Parsed[]; lines: Yaml.LineCounter } {
   const excess = excessOf(yaml, text)
   if (excess !== undefined) throw invalid(`${file}: ${excess}`)
@@ -31,11 +52,20 @@ export function parseYamlDocuments(
   lines.addNewLine(0)
   const errorAt = (offset: number, message: string): Error =>
     invalid(`${file}:${lines.linePos(offset).line}: ${message}`)
+  const errorOf = (failure: Omit<YamlFailure, 'lines'>): Error => {
+    const { line, message } = explain({ ...failure, lines })
+    return invalid(`${file}:${line}: ${message}`)
+  }
   const parser = new yaml.Parser(lines.addNewLine)
   function* tokens(): Generator<Yaml.CST.Token, void, undefined> {
     for (const lexeme of new yaml.Lexer().lex(text)) {
       for (const token of parser.next(lexeme)) {
-        if (token.type === 'error') throw errorAt(token.offset, `${token.message}: ${JSON.stringify(token.source)}`)
+        if (token.type === 'error')
+          throw errorOf({
+            code: 'UNEXPECTED_TOKEN',
+            offset: token.offset,
+            message: `${token.message}: ${JSON.stringify(token.source)}`,
+          })
         yield token
       }
       // The stack also holds the document and the current scalar.
@@ -46,7 +76,7 @@ export function parseYamlDocuments(
   const documents: Yaml.Document.Parsed[] = []
   for (const document of new yaml.Composer(options).compose(tokens())) {
     const [error] = document.errors
-    if (error) throw errorAt(error.pos[0], messageOf(error))
+    if (error) throw errorOf({ code: error.code, offset: error.pos[0], message: messageOf(error), document })
     documents.push(document)
   }
   return { documents, lines }

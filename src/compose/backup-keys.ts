@@ -2,7 +2,7 @@
  * The key `x-backup` of a file and of its volumes. Older files use that name for their own data, such as an anchor with
  * the labels of volumes. So a list, or a mapping with other keys than skep's, is left alone.
  */
-import { invalid, messageOf } from '#base/errors.js'
+import { messageOf } from '#base/errors.js'
 import { own } from '#base/own.js'
 import { closest } from '#base/suggest.js'
 import { BackupLabel, scheduleOff, type Labels } from '#model/data/backup-labels.js'
@@ -17,6 +17,7 @@ import {
 import { valueOf } from '#model/settings/setting.js'
 import { respellBackupSchedule } from '#model/settings/spelling.js'
 import { ignoredKey, unboundPath, type IgnoredKey } from './ignored-key.js'
+import { mistakeAt } from './key-places.js'
 import type { VolumeMount } from './mounts.js'
 import { absolutePath } from './paths.js'
 import { free, type Shape } from './shapes.js'
@@ -81,7 +82,7 @@ export function withBackupLabels<File extends ComposeFile>(file: File): File {
     const text = typeof value === 'object' ? undefined : readSchedule(value, `volumes.${name}.x-backup`)
     if (text === undefined) return [name, volume] as const
     if (respellBackupSchedule(volume?.labels?.[BackupLabel.schedule] ?? text) !== text)
-      throw invalid(`volumes.${name}: x-backup and the label ${BackupLabel.schedule} differ: keep one of them`)
+      throw mistakeAt(`volumes.${name}`, `x-backup and the label ${BackupLabel.schedule} differ: keep one of them`)
     return [name, { ...volume, labels: { ...volume?.labels, [BackupLabel.schedule]: text } }] as const
   })
   return { ...labelled, ...(file.volumes && { volumes: Object.fromEntries(volumes) }) }
@@ -142,7 +143,7 @@ function readSetting({ 'x-backup': given }: ComposeFile): {
   if (!isSetting(given)) return { schedule: typeof given === 'object' ? undefined : given, paths: [] }
   const { paths } = given
   if (paths !== undefined && paths !== null && !isMapping(paths))
-    throw invalid('x-backup.paths must be a mapping, as in {./media: off}')
+    throw mistakeAt('x-backup.paths', 'it must be a mapping, as in {./media: off}')
   return { ...given, paths: Object.entries(paths ?? {}) }
 }
 
@@ -153,7 +154,7 @@ function readSchedule(value: unknown, where: string, whenOn = defaultBackupSched
   try {
     return /^(on|true|yes)$/i.test(text) ? whenOn : parseBackupSchedule(respellBackupSchedule(text))
   } catch (thrown) {
-    throw invalid(`${where}: ${messageOf(thrown)}, or write off`, thrown)
+    throw mistakeAt(where, `${messageOf(thrown)}, or write off`, thrown)
   }
 }
 

@@ -1,10 +1,10 @@
 /* The key `x-failover` of a file and of its volumes. It becomes labels whose change restarts no task. */
-import { invalid } from '#base/errors.js'
 import { CopyLabel } from '#model/data/copy-labels.js'
 import type { FailoverMode } from '#model/data/failover.js'
 import { failoverSettings } from '#model/settings/failover-settings.js'
 import { ignoredKey, type IgnoredKey } from './ignored-key.js'
 import { anyType, volumeBackup, withServiceLabels } from './backup-keys.js'
+import { mistakeAt } from './key-places.js'
 import type { Shape } from './shapes.js'
 import type { ComposeFile, Volume } from './specification.js'
 
@@ -56,9 +56,9 @@ function isLeftOut(name: string, volume: Volume | null | undefined): boolean {
   const where = `volumes.${name}.x-failover`
   const mode = readMode(volume?.['x-failover'], where, 'false, or remove it')
   if (mode === 'manual')
-    throw invalid(`${where} can only leave the volume out: use the label ${CopyLabel.promote}=manual`)
+    throw mistakeAt(where, `it can only leave the volume out: use the label ${CopyLabel.promote}=manual`)
   if (mode === 'off' && volume?.labels?.[CopyLabel.copies] === '2')
-    throw invalid(`volumes.${name}: x-failover and the label ${CopyLabel.copies} differ: keep one of them`)
+    throw mistakeAt(`volumes.${name}`, `x-failover and the label ${CopyLabel.copies} differ: keep one of them`)
   return mode === 'off'
 }
 
@@ -73,7 +73,7 @@ function withCopies<Given extends Volume | null | undefined>(volume: Given, isOf
 function readMode(value: unknown, where: string, choices: string): FailoverMode | 'off' | undefined {
   if (value === undefined || value === '' || typeof value === 'object') return undefined
   const mode = modeOf(value)
-  if (mode === undefined) throw invalid(`${where}: invalid value ${JSON.stringify(value)}: write ${choices}`)
+  if (mode === undefined) throw mistakeAt(where, `invalid value ${JSON.stringify(value)}: write ${choices}`)
   return mode
 }
 

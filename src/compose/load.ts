@@ -1,13 +1,14 @@
-import { statSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { own } from '#base/own.js'
 import { readTextFile } from '#sys/read-text.js'
 import { dirname, relative, resolve } from 'node:path'
 import { errnoOf, invalid, messageOf } from '#base/errors.js'
 import { parseEnvFile, type Warn } from './dotenv.js'
 import type { Lookup } from './interpolate.js'
+import { KeyPlaces } from './key-places.js'
 import { Reader } from './reader.js'
 import { composeFile, service as serviceShape, type ComposeFile, type Service } from './specification.js'
-import { parseYaml, type YamlNode } from './yaml-nodes.js'
+import { lineOfKey, parseYaml, type YamlNode } from './yaml-nodes.js'
 
 /** More files than this, each `include` and `extends` counted, are refused. */
 const filesMax = 1000
@@ -55,10 +56,16 @@ interface Surroundings {
   environment: Environment
 }
 
+/** The services among which `extends` looks for one. */
+interface ServiceSource {
+  file: string
+  where: Surroundings
+  places: KeyPlaces
+  services: Readonly<Record<string, Service>>
+}
+
 /** Reads Compose files with what they include and extend, and merges each into the ones before. */
 export class ComposeLoader {
-  /** The last `file:line` of each key down to the keys of services: `services.web.ports`. */
-  readonly locations = new Map<string, string>()
   private readonly mistakes: string[] = []
   private readonly missing = new Set<string>()
   /** The variables of the files that are included, for their secrets and configs. */
@@ -66,7 +73,10 @@ export class ComposeLoader {
   private readonly parsed = new Map<string, Promise<YamlNode[]>>()
   private files = 0
 
-  constructor(private readonly settings: LoadSettings) {}
+  constructor(
+    private readonly settings: LoadSettings,
+    readonly locations = new KeyPlaces(),
+  ) {}
 
   /** Throws `invalid` with all mistakes, each with file and line. */
   async load(files: readonly string[], surroundings: Surroundings): Promise<ComposeFile> {
@@ -82,11 +92,11 @@ export class ComposeLoader {
   ): Promise<ComposeFile> {
     let merged: ComposeFile = {}
     for (const file of files) {
-      for (const { include: included = [], ...rest } of await this.read(file, where)) {
+      for (const { include: included = [], ...rest } of await this.read(file, where, this.locations)) {
         for (const one of included)
           merged = composeFile.merge(merged, await this.include(one, where, [...includedBy, file]))
         const services = composeFile.merge(merged, rest).services ?? {}
-        const bases = await this.basesOf(services, file, where)
+        const bases = await this.basesOf({ services, file, where, places: this.locations })
         merged = withoutExtends(composeFile.merge(composeFile.merge(merged, { services: bases }), rest))
       }
     }
@@ -94,7 +104,7 @@ export class ComposeLoader {
   }
 
   /** The documents of a file. Their marks are still in them. */
-  private async read(file: string, { folder, environment }: Surroundings): Promise<ComposeFile[]> {
+  private async read(file: string, { folder, environment }: Surroundings, places: KeyPlaces): Promise<ComposeFile[]> {
     if (++this.files > filesMax) throw invalid(`${file}: more than ${filesMax} files are included or extended`)
     const { settings } = this
     const reader = new Reader({
@@ -115,20 +125,15 @@ export class ComposeLoader {
     const parsed = await this.parse(file)
     if (parsed.length > filesMax) throw invalid(`${file} has more than ${filesMax} YAML documents`)
     const documents = parsed.flatMap((document) => {
-      if (!(document.value instanceof Map)) throw invalid(`${document.file}: Top-level object must be a mapping`)
-      this.recordLocations(document, '', 3)
+      if (!(document.value instanceof Map))
+        throw invalid(
+          `${document.file}:${document.line}: this is not a Compose file, which has keys such as "services:" at its top`,
+        )
+      places.record(document)
       return composeFile.read(document, reader.at('')) ?? []
     })
     this.mistakes.push(...reader.mistakes)
     return documents
-  }
-
-  private recordLocations({ value }: YamlNode, path: string, depth: number): void {
-    if (!(value instanceof Map) || depth === 0) return
-    for (const [key, node] of value as ReadonlyMap<string, YamlNode>) {
-      this.locations.set(`${path}${key}`, `${node.file}:${node.line}`)
-      this.recordLocations(node, `${path}${key}.`, depth - 1)
-    }
   }
 
   /** The documents of a file, before their variables are replaced. Each file is read once. */
@@ -154,8 +159,13 @@ export class ComposeLoader {
     const files = await Promise.all(path.map((one) => this.locate(one, where)))
     const [first] = files
     if (first === undefined) return {}
-    if (includedBy.includes(first))
-      throw invalid(`include cycle detected:\n${[...includedBy, first].join('\n include ')}`)
+    const place = await this.findInclude(includedBy.at(-1) ?? '')
+    if (includedBy.includes(first)) {
+      const chain = [...includedBy, first].map((one) => displayPath(one, this.settings.cwd))
+      throw invalid(`${place}: include cycle detected: ${chain.join(' includes ')}`)
+    }
+    const missing = files.find((one) => !existsSync(one))
+    if (missing !== undefined) throw invalid(`${place}: include: ${this.describeMissing(missing)}`)
     const folder = directory === undefined ? dirname(first) : resolve(where.folder, directory)
     const environment = withEnvFiles(
       where.environment,
@@ -168,56 +178,60 @@ export class ComposeLoader {
     return this.merge(files, { folder, environment }, includedBy)
   }
 
+  /** The `file:line` of a file's key `include`. */
+  private async findInclude(file: string): Promise<string> {
+    const document = (await this.parse(file)).find(({ keyLines }) => keyLines?.has('include'))
+    return document ? `${document.file}:${lineOfKey(document, 'include')}` : file
+  }
+
+  private describeMissing(file: string): string {
+    return `the file ${displayPath(file, this.settings.cwd)} does not exist`
+  }
+
   /** For each service of a file, the one that it extends (`extends`). */
-  private async basesOf(
-    services: Readonly<Record<string, Service>>,
-    file: string,
-    where: Surroundings,
-  ): Promise<Record<string, Service>> {
+  private async basesOf(source: ServiceSource): Promise<Record<string, Service>> {
     const bases: Record<string, Service> = {}
-    for (const name of Object.keys(services)) {
-      const base = await this.baseOf(name, services, file, where, [])
+    for (const name of Object.keys(source.services)) {
+      const base = await this.baseOf(name, source, [])
       if (base) bases[name] = base
     }
     return bases
   }
 
-  private async baseOf(
-    name: string,
-    services: Readonly<Record<string, Service>>,
-    file: string,
-    where: Surroundings,
-    chain: readonly string[],
-  ): Promise<Service | undefined> {
-    const extended = own(services, name)?.extends
+  private async baseOf(name: string, source: ServiceSource, chain: readonly string[]): Promise<Service | undefined> {
+    const extended = own(source.services, name)?.extends
     if (!extended) return undefined
     const { service: wanted = '', file: other } = extended
-    const links = [...chain, `${name} in ${file}`]
-    if (chain.includes(`${name} in ${file}`)) throw invalid(`Circular reference:\n  ${links.join('\n  extends ')}`)
+    const key = `services.${name}.extends`
+    const describe = (message: string): string => source.places.prefix({ key, message: `${key}: ${message}` })
+    const link = `${name} in ${displayPath(source.file, this.settings.cwd)}`
+    const links = [...chain, link]
+    if (chain.includes(link)) throw invalid(describe(`the services extend each other: ${links.join(' extends ')}`))
     if (links.length > extendsMax)
       throw invalid(`${links[0] ?? ''}: more than ${extendsMax} services extend one another`)
-    const found =
-      other === undefined ? { file, where, services } : await this.servicesOf(await this.locate(other, where), where)
+    const path = other === undefined ? undefined : await this.locate(other, source.where)
+    if (path !== undefined && !existsSync(path)) throw invalid(describe(this.describeMissing(path)))
+    const found = path === undefined ? source : await this.servicesOf(path, source.where)
     const base = own(found.services, wanted)
     if (!base) {
       this.mistakes.push(
-        `cannot extend service ${JSON.stringify(name)} in ${file}: service ${JSON.stringify(wanted)} not found${other === undefined ? '' : ` in ${other}`}`,
+        describe(`there is no service ${JSON.stringify(wanted)}${other === undefined ? '' : ` in ${other}`}`),
       )
       return undefined
     }
-    const under = await this.baseOf(wanted, found.services, found.file, found.where, links)
-    const { extends: _, ...rest } = serviceShape.merge(under, base)
+    source.places.inherit(name, wanted, found.places)
+    const { extends: _, ...rest } = serviceShape.merge(await this.baseOf(wanted, found, links), base)
     return rest
   }
 
-  private async servicesOf(
-    file: string,
-    { environment }: Surroundings,
-  ): Promise<{ file: string; where: Surroundings; services: Readonly<Record<string, Service>> }> {
+  private async servicesOf(file: string, { environment }: Surroundings): Promise<ServiceSource> {
     const where = { folder: dirname(file), environment }
+    // Its services may have the names of the project's own.
+    const places = new KeyPlaces()
     let merged: ComposeFile = {}
-    for (const { include: _, ...document } of await this.read(file, where)) merged = composeFile.merge(merged, document)
-    return { file, where, services: merged.services ?? {} }
+    for (const { include: _, ...document } of await this.read(file, where, places))
+      merged = composeFile.merge(merged, document)
+    return { file, where, places, services: merged.services ?? {} }
   }
 }
 

@@ -9,7 +9,9 @@ import { completeServices, forOneHost, nameResources, withCompleteHooks } from '
 import { resolveServiceFiles } from './service-files.js'
 import type { ComposeFile, DataObject, Job, Network, Service, Volume } from './specification.js'
 import { refuseJobs, withJobs } from './jobs.js'
+import { describeInterpolationError } from './reader.js'
 import { checkProject } from './validate.js'
+import type { YamlNode } from './yaml-nodes.js'
 
 /** The names of Compose files, the preferred first. */
 export const composeFileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml']
@@ -88,6 +90,14 @@ export async function loadProject(options: ProjectOptions): Promise<Project> {
   const file = await loader.load(found.files, { folder: found.folder, environment })
   const all = new Map([...loader.included, ...environment])
   const project = { ...projectOf(file, { ...found, name, environment }, options), environment: all }
+  try {
+    return completeProject(project, options)
+  } catch (thrown) {
+    throw loader.locations.locate(thrown)
+  }
+}
+
+function completeProject(project: Project, options: ProjectOptions): Project {
   if (options.check !== false) checkProject(project)
   const runnable = options.runsJobs === true ? withJobs(project, options.services ?? []) : project
   const chosen = options.services?.length ? selectServices(runnable, options.services) : project
@@ -182,13 +192,24 @@ async function projectName(
   let named = ''
   for (const file of files) {
     for (const { value } of await loader.parse(file)) {
-      const name = value instanceof Map ? (value as Map<string, { value: unknown }>).get('name')?.value : undefined
-      if (typeof name === 'string')
-        named = interpolate(name, (variable) => environment.get(variable), options.onMissing)
+      const node = value instanceof Map ? (value as ReadonlyMap<string, YamlNode>).get('name') : undefined
+      if (typeof node?.value === 'string') named = interpolateName(node, environment, options.onMissing)
     }
   }
   if (normalName(named) !== '') return { name: normalName(named), source: 'files' }
   return { name: normalName(basename(options.namedAfter ?? folder)), source: 'directory' }
+}
+
+function interpolateName(
+  { value, file, line }: YamlNode,
+  environment: Environment,
+  onMissing: (name: string) => void,
+): string {
+  try {
+    return interpolate(value as string, (variable) => environment.get(variable), onMissing)
+  } catch (thrown) {
+    throw invalid(`${file}:${line}: name: ${describeInterpolationError(thrown)}`, thrown)
+  }
 }
 
 function normalName(text: string): string {

@@ -1,7 +1,8 @@
 import { invalid, messageOf } from '#base/errors.js'
 import { yamlValuesMax } from '#base/yaml-documents.js'
-import { interpolate, limitedLookup, type Lookup } from './interpolate.js'
-import type { Scalar, YamlNode } from './yaml-nodes.js'
+import { FormatError, interpolate, limitedLookup, type Lookup } from './interpolate.js'
+import { explainStrayCharacters } from './stray-characters.js'
+import { lineOfKey, type Scalar, type YamlNode } from './yaml-nodes.js'
 
 /** Further mistakes are not listed. */
 const mistakesMax = 50
@@ -17,6 +18,12 @@ export interface ReaderOptions {
   onRelativePath?: ((written: string, absolute: string) => void) | undefined
   onLocalBind?: ((written: string, source: string) => void) | undefined
 }
+
+/** It does not show the text, which may be a password, or megabytes long. */
+export const describeInterpolationError = (thrown: unknown): string =>
+  thrown instanceof FormatError
+    ? 'it has a "${" that begins no variable. Write ${NAME} for a variable, or $$ for a dollar sign'
+    : messageOf(thrown)
 
 /** Reads the values of a file and gathers its mistakes, so that all are reported at once. */
 export class Reader {
@@ -38,7 +45,7 @@ export class Reader {
     try {
       return interpolate(value, this.lookup, this.options.onMissing)
     } catch (thrown) {
-      this.mistakes.push(`${file}:${line}: error while interpolating ${path}: ${messageOf(thrown)}`)
+      this.mistakes.push(`${file}:${line}: ${path}: ${describeInterpolationError(thrown)}`)
       return null
     }
   }
@@ -68,7 +75,13 @@ export class KeyPath {
   }
 
   /** Notes a mistake. Returns undefined, as the value that could not be read. */
-  reportMistake({ file, line }: YamlNode, message: string): undefined {
-    this.reader.mistakes.push(`${file}:${line}: ${this.path || '(root)'} ${message}`)
+  reportMistake({ file, line, value }: Pick<YamlNode, 'file' | 'line' | 'value'>, message: string): undefined {
+    const hint = typeof value === 'string' ? explainStrayCharacters(value) : undefined
+    this.reader.mistakes.push(`${file}:${line}: ${this.path || 'the file'} ${message}${hint ? `. ${hint}` : ''}`)
+  }
+
+  /** Notes a mistake at the line of a mapping's key. */
+  reportKey(mapping: YamlNode, key: string, message: string): void {
+    this.reportMistake({ file: mapping.file, line: lineOfKey(mapping, key), value: null }, message)
   }
 }

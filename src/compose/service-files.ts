@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs'
-import { invalid } from '#base/errors.js'
+import { invalid, kindOf, messageOf } from '#base/errors.js'
 import { parseEnvFile, parseRawEnvFile, type Warn } from './dotenv.js'
 import type { Lookup } from './interpolate.js'
+import { mistakeAt } from './key-places.js'
 import { readText, type Environment } from './load.js'
 import type { Project } from './project.js'
 import type { Service } from './specification.js'
@@ -13,7 +14,7 @@ export function resolveServiceFiles(project: Project, warn?: Warn): Project {
     services: Object.fromEntries(
       Object.entries(project.services).map(([name, service]) => [
         name,
-        withServiceFiles(service, project.environment, refuseIfRequired, warn),
+        withServiceFiles(name, service, project.environment, refuseIfRequired, warn),
       ]),
     ),
   }
@@ -29,6 +30,7 @@ export const refuseIfRequired: MissingEnvFile = (path, isRequired) => {
 
 /** A service with the contents of its `env_file` and `label_file`. `onEnvFile` gets the variables that it takes from a file. */
 export function withServiceFiles(
+  key: string,
   { env_file: envFiles = [], label_file: labelFiles = [], ...service }: Service,
   environment: Environment,
   missingEnvFile = refuseIfRequired,
@@ -38,9 +40,16 @@ export function withServiceFiles(
   const own = service.environment ?? {}
   const found = new Map<string, string>()
   const byFile = new Map<string, Environment>()
+  const standIn: MissingEnvFile = (...file) => {
+    try {
+      return missingEnvFile(...file)
+    } catch (thrown) {
+      throw kindOf(thrown) === 'invalid' ? mistakeAt(`services.${key}.env_file`, messageOf(thrown), thrown) : thrown
+    }
+  }
   for (const { path = '', required = true, format } of envFiles) {
     const exists = existsSync(path)
-    const read = new Map(exists ? [] : Object.entries(missingEnvFile(path, required)))
+    const read = new Map(exists ? [] : Object.entries(standIn(path, required)))
     const lookup = (name: string): string | undefined =>
       environment.get(name) ?? own[name] ?? read.get(name) ?? found.get(name)
     if (exists) parseServiceFile(path, format, lookup, read, warn)
@@ -54,7 +63,7 @@ export function withServiceFiles(
     )
   const labels = new Map<string, string>()
   for (const path of labelFiles) {
-    if (!existsSync(path)) throw invalid(`label file ${path} not found`)
+    if (!existsSync(path)) throw mistakeAt(`services.${key}.label_file`, `label file ${path} not found`)
     parseEnvFile(readText(path), path, (name) => labels.get(name), labels, warn)
   }
   return {

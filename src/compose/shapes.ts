@@ -1,8 +1,8 @@
 import { goDuration } from '#base/human-duration.js'
-import { closest } from '#base/suggest.js'
 import { parseBytes, parseDuration } from '#base/values.js'
 import { anyOf, arraySchema, scalarSchema, wordsSchema, type JsonSchema } from './json-schema.js'
 import type { KeyPath } from './reader.js'
+import { adviseOnKey, adviseOnStrayEntry } from './unknown-keys.js'
 import type { Scalar, YamlNode } from './yaml-nodes.js'
 
 /** The form of a value in a Compose file: how it is read, merged with the value of another file, and written. */
@@ -284,14 +284,9 @@ export function mapping<F extends Fields>(fields: F, { required = [], short }: M
         const value = at.reader.scalar(node, at.path)
         return value === null ? undefined : (short(value, at, node) as Values<F> | undefined)
       }
-      for (const [key, one] of node.value) {
-        if (known.has(key) || key.startsWith('x-')) continue
-        const meant = closest(key, [...known.keys()])
-        at.reportMistake(
-          one,
-          `Additional property ${key} is not allowed${meant === undefined ? '' : `: did you mean ${meant}?`}`,
-        )
-      }
+      for (const [key, one] of node.value)
+        if (!known.has(key) && !key.startsWith('x-'))
+          at.reportKey(node, key, `has the unknown key ${key.slice(0, 100)}${adviseOnKey(key, one, fields)}`)
       const missing = required.filter((key) => !node.value.has(key))
       if (missing.length > 0) return at.reportMistake(node, `needs ${missing.join(', ')}`)
       return readEntries(node.value, at, shapeOf) as Values<F>
@@ -338,9 +333,22 @@ export function namedMapping<T>(one: Shape<T>, { pattern, fromList }: NamedOptio
         )
       if (!isMapping(node))
         return at.reportMistake(node, fromList ? 'must be a mapping or a list of names' : 'must be a mapping')
-      for (const [name, value] of node.value)
-        if (pattern && !pattern.test(name)) at.reportMistake(value, `Additional property ${name} is not allowed`)
-      return readEntries(node.value, at, shapeOf) as Record<string, T>
+      const given: ReadonlyMap<string, YamlNode> = node.value
+      const entries = [...given].flatMap(([name, value]): [string, unknown][] => {
+        if (pattern && !pattern.test(name))
+          at.reportKey(
+            node,
+            name,
+            `has the name ${JSON.stringify(name.slice(0, 100))}, with a character that is not allowed`,
+          )
+        const { mistakes } = at.reader
+        const countBefore = mistakes.length
+        const read = readMarked(one, value, at.inside(name))
+        const advice = mistakes.length > countBefore ? adviseOnStrayEntry(name, one.fields) : undefined
+        if (advice !== undefined) at.reportKey(node, name, advice)
+        return read === undefined ? [] : [[name, read]]
+      })
+      return Object.fromEntries(entries) as Record<string, T>
     },
     merge: (base, over) => mergeEntries(base, over, shapeOf) as Record<string, T>,
     write: (values) => writeSorted(values, (value) => (value === null ? null : one.write(value))),
@@ -375,7 +383,11 @@ export const pairs: Shape<Record<string, string | null>> = {
     if (!isList(node)) return at.reportMistake(node, 'must be a mapping or a list')
     return Object.fromEntries(
       node.value.flatMap((item, index): [string, string | null][] => {
-        const one = text.read(item, at.inside(index))
+        const one = isMapping(item)
+          ? at
+              .inside(index)
+              .reportMistake(item, 'must be NAME=value, because it is in a list. Put it in quotes if it has ": "')
+          : text.read(item, at.inside(index))
         if (one === undefined) return []
         const equals = one.indexOf('=')
         return [equals < 0 ? [one, null] : [one.slice(0, equals), one.slice(equals + 1)]]

@@ -1,5 +1,4 @@
 /* The key `x-snapshot` of a file and of its volumes. It becomes labels of the services, so a change of it restarts no task. */
-import { invalid } from '#base/errors.js'
 import { scheduleOff } from '#model/data/backup-labels.js'
 import { cleanPath } from '#model/data/task-data.js'
 import { backupSettings } from '#model/settings/backup-settings.js'
@@ -13,6 +12,7 @@ import {
   volumeBackup,
   withServiceLabels,
 } from './backup-keys.js'
+import { mistakeAt } from './key-places.js'
 import type { Shape } from './shapes.js'
 import type { ComposeFile, Service } from './specification.js'
 
@@ -88,5 +88,5 @@ function isOff(value: unknown, where: string): boolean {
   const text = typeof value === 'string' ? value : JSON.stringify(value)
   if (/^(off|false|no)$/i.test(text)) return true
   if (/^(on|true|yes|)$/i.test(text)) return false
-  throw invalid(`${where}: invalid value "${text}": write off, or remove it`)
+  throw mistakeAt(where, `invalid value "${text}": write off, or remove it`)
 }

@@ -8,6 +8,8 @@ import {
   yamlDepthMax,
   yamlValuesMax,
 } from '#base/yaml-documents.js'
+import { describeStrayBlank } from './stray-characters.js'
+import { explainSyntax } from './syntax-mistakes.js'
 
 export type Scalar = string | number | boolean | null
 
@@ -16,9 +18,13 @@ export interface YamlNode {
   readonly value: Scalar | ReadonlyMap<string, YamlNode> | readonly YamlNode[]
   readonly file: string
   readonly line: number
+  /** For a mapping. The value of a key may begin on a later line, or be an alias. */
+  readonly keyLines?: ReadonlyMap<string, number>
   /** `!reset` removes what earlier files have here, `!override` replaces it. */
   readonly mark?: 'reset' | 'override'
 }
+
+export const lineOfKey = ({ keyLines, line }: YamlNode, key: string): number => keyLines?.get(key) ?? line
 
 /**
  * Integers as Compose files have had them since YAML 1.1: `0440` is octal. A number that JavaScript cannot represent
@@ -35,19 +41,28 @@ const wholeNumber: ScalarTag = {
 }
 
 /** Reads the YAML documents of a file. Throws `invalid` with the file and the line. */
-export async function parseYaml(file: string, text: string): Promise<YamlNode[]> {
+export async function parseYaml(file: string, saved: string): Promise<YamlNode[]> {
   // Loaded on demand, because only these commands need it.
   const yaml = await import('yaml')
-  const { documents, lines } = parseYamlDocuments(yaml, file, text, {
-    // Repeated keys are found below: the library compares each key with all others.
-    uniqueKeys: false,
-    customTags: (tags) => [wholeNumber, ...tags],
-    logLevel: 'error',
-  })
+  // YAML 1.2, section 5.4: a CR alone ends a line too. The library does not know that.
+  const text = saved.replace(/\r\n?/g, '\n')
+  const { documents, lines } = parseYamlDocuments(
+    yaml,
+    file,
+    text,
+    {
+      // Repeated keys are found below: the library compares each key with all others.
+      uniqueKeys: false,
+      customTags: (tags) => [wholeNumber, ...tags],
+      logLevel: 'error',
+    },
+    (failure) => explainSyntax(yaml, text, failure),
+  )
   const converter = new Converter(yaml, file, lines)
   return documents.flatMap(({ contents }) => (contents === null ? [] : [converter.convertDocument(contents)]))
 }
 
+const keyCharactersMax = 100
 /** Twice the largest file, so that only aliases get there. */
 const charactersMax = 32 * 1024 * 1024
 /** The keys that `<<` copies, also those that are then replaced and so are no values of the file. */
@@ -69,6 +84,8 @@ class Converter {
   private readonly anchors = new Map<string, unknown>()
   /** Nodes that are being read, to find an alias within its own anchor. */
   private readonly open = new Set<unknown>()
+  /** The keys around the node that is being read. */
+  private readonly path: string[] = []
 
   constructor(
     private readonly yaml: typeof Yaml,
@@ -92,21 +109,27 @@ class Converter {
     const line = this.lineOf(node)
     if (yaml.isAlias(node)) {
       const target = this.anchors.get(node.source)
-      if (!target) throw this.errorAt(line, `there is no anchor &${node.source} before this alias`)
-      if (this.open.has(target)) throw this.errorAt(line, `the anchor &${node.source} contains itself`)
+      if (!target)
+        throw this.errorInKey(
+          line,
+          `there is no anchor &${node.source} before this alias. A text that begins with * needs quotes`,
+        )
+      if (this.open.has(target)) throw this.errorInKey(line, `the anchor &${node.source} contains itself`)
       return this.convert(target)
     }
     const { anchor } = node as { anchor?: string }
     if (anchor !== undefined) this.anchors.set(anchor, node)
     this.open.add(node)
     const mark = markOf(node)
-    const value = yaml.isMap(node)
+    const content = yaml.isMap(node)
       ? this.readMapping(node)
-      : yaml.isSeq(node)
-        ? node.items.map((item) => this.convert(item))
-        : scalarOf(yaml.isScalar(node) ? node.value : node)
+      : {
+          value: yaml.isSeq(node)
+            ? node.items.map((item) => this.convert(item))
+            : scalarOf(yaml.isScalar(node) ? node.value : node),
+        }
     this.open.delete(node)
-    const converted = { value, file, line, ...(mark && { mark }) }
+    const converted = { ...content, file, line, ...(mark && { mark }) }
     if (anchor !== undefined) this.done.set(node, converted)
     const extent = this.extentOf(converted)
     this.requireWithinLimits(extent, line)
@@ -138,36 +161,67 @@ class Converter {
   }
 
   /** The keys of a mapping. Keys that `<<` brings in come first and have the lowest priority. */
-  private readMapping(node: Yaml.YAMLMap): Map<string, YamlNode> {
+  private readMapping(node: Yaml.YAMLMap): Pick<YamlNode, 'value' | 'keyLines'> {
     const own = new Map<string, YamlNode>()
     const merged = new Map<string, YamlNode>()
+    const keyLines = new Map<string, number>()
     for (const pair of node.items) {
-      const key = this.yaml.isScalar(pair.key) ? pair.key.value : undefined
       const line = this.lineOf(pair.key)
-      if (key === undefined || (typeof key === 'object' && key !== null))
-        throw this.errorAt(line, 'a key must be a text')
+      const name = this.readKey(pair.key, line)
+      this.path.push(name)
       const value = this.convert(pair.value ?? pair.key)
-      const name = String(key)
-      if (name === '<<') this.mergeInto(merged, value)
-      else if (own.has(name)) throw this.errorAt(line, `mapping key ${JSON.stringify(name)} already defined`)
-      else own.set(name, pair.value === null ? { value: null, file: this.file, line } : value)
+      if (name === '<<') this.mergeInto(merged, keyLines, value)
+      else if (own.has(name))
+        throw this.errorInKey(line, `the key is already on line ${keyLines.get(name)}. Keep one of the two`)
+      else {
+        own.set(name, pair.value === null ? { value: null, file: this.file, line } : value)
+        keyLines.set(name, line)
+      }
+      this.path.pop()
     }
-    return new Map([...merged, ...own])
+    return { value: new Map([...merged, ...own]), keyLines }
   }
 
-  private mergeInto(merged: Map<string, YamlNode>, { value, line }: YamlNode): void {
-    const sources = Array.isArray(value) ? (value as YamlNode[]).map((item) => item.value) : [value]
-    for (const source of sources) {
-      if (!(source instanceof Map)) throw this.errorAt(line, 'the value of << must be a mapping, or a list of mappings')
+  private readKey(node: unknown, line: number): string {
+    if (!this.yaml.isScalar(node) || (typeof node.value === 'object' && node.value !== null))
+      throw this.errorInKey(line, 'a key must be a text. A value that begins with {{ needs quotes')
+    const name = String(node.value)
+    // A pasted blank at the edge would make another key of it, such as a variable that no program reads.
+    const stray = node.type === 'PLAIN' ? describeStrayBlank(name.charAt(0) + name.slice(-1)) : undefined
+    if (stray !== undefined)
+      throw this.errorAt(
+        line,
+        `${name
+          .replace(/\p{Cf}/gu, '')
+          .trim()
+          .slice(0, keyCharactersMax)}: the line ${stray}`,
+      )
+    return name
+  }
+
+  private mergeInto(merged: Map<string, YamlNode>, keyLines: Map<string, number>, node: YamlNode): void {
+    const { line } = node
+    for (const origin of Array.isArray(node.value) ? (node.value as YamlNode[]) : [node]) {
+      const source = origin.value
+      if (!(source instanceof Map))
+        throw this.errorInKey(line, 'the value of << must be a mapping, or a list of mappings')
       if ((this.total.mergedKeys += source.size) > mergedKeysMax)
         throw this.errorAt(line, `<< repeats more than ${mergedKeysMax} keys in this file`)
-      for (const [key, one] of source as Map<string, YamlNode>) if (!merged.has(key)) merged.set(key, one)
+      for (const [key, one] of source as Map<string, YamlNode>) {
+        if (!merged.has(key)) merged.set(key, one)
+        if (!keyLines.has(key)) keyLines.set(key, lineOfKey(origin, key))
+      }
     }
   }
 
   private lineOf(node: unknown): number {
     const range = this.yaml.isNode(node) ? node.range : undefined
     return range ? this.lines.linePos(range[0]).line : 1
+  }
+
+  private errorInKey(line: number, message: string): Error {
+    const key = this.path.map((name) => name.slice(0, keyCharactersMax)).join('.')
+    return this.errorAt(line, key === '' ? message : `${key}: ${message}`)
   }
 
   private errorAt(line: number, message: string): Error {

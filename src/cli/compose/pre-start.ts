@@ -47,7 +47,7 @@ async function runOne(
 ): Promise<void> {
   const { per_replica: _, ...given } = hook
   const warn = warnOnce((sentence) => stderr.write(`WARNING: ${sentence}\n`))
-  const settings = withServiceFiles(given, project.environment, undefined, warn)
+  const settings = withServiceFiles(name, given, project.environment, undefined, warn)
   const own: Service = { ...settings, image: settings.image ?? imageName(project, name, service), restart: 'no' }
   const wanted = containerRequest({
     project,

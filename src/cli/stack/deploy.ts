@@ -44,7 +44,8 @@ export async function deployStack(
     options: { ...options, hasDefaults, isCopy, lastReading: present?.Reading },
     builds,
   }
-  const deployed = await deployWith(input).catch((thrown: unknown) => {
+  const deployed = await deployWith(input).catch((unplaced: unknown) => {
+    const thrown = file.locations.locate(unplaced)
     // With the defaults, a bind that is left is meant for the nodes, unless it leads out of a followed repository.
     throw hasDefaults && file.checkoutRoot === undefined ? thrown : withConfigHints(thrown, stack, file)
   })

@@ -9,6 +9,7 @@ import { refuseIfRequired, withServiceFiles, type MissingEnvFile } from '#compos
 import type { ComposeFile, Service } from '#compose/specification.js'
 import { dependencyCycles } from '#compose/validate.js'
 import { withFailoverLabels } from '#compose/failover-keys.js'
+import { KeyMistakesError, KeyPlaces } from '#compose/key-places.js'
 import { withSnapshotLabels } from '#compose/snapshot-keys.js'
 import { listKeyedLabels, type PlacedLabels } from '#model/settings/keyed-labels.js'
 import { respellLabels } from '#model/settings/settings.js'
@@ -24,8 +25,7 @@ import { splitJobs } from './scheduled-jobs.js'
 export interface StackFile extends ComposeFile {
   services: Record<string, Service>
   environment: Environment
-  /** The `file:line` of each key: `services.web.ports`. */
-  locations: ReadonlyMap<string, string>
+  locations: KeyPlaces
   /** As absolute paths. `-` is standard input. */
   files: readonly string[]
   /** The directory to which the file's paths are relative. */
@@ -87,6 +87,15 @@ export interface StackOptions extends Omit<LoadSettings, 'warn' | 'onRelativePat
  * `invalid` with the file and line of each mistake.
  */
 export async function loadStackFile(files: readonly string[], options: StackOptions): Promise<StackFile> {
+  const locations = new KeyPlaces()
+  try {
+    return await readFiles(files, options, locations)
+  } catch (thrown) {
+    throw locations.locate(thrown)
+  }
+}
+
+async function readFiles(files: readonly string[], options: StackOptions, locations: KeyPlaces): Promise<StackFile> {
   const relativePaths = new Map<string, string>()
   const localBinds = new Map<string, string>()
   const warnings: string[] = []
@@ -108,19 +117,22 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
   const environment = new Map(found.environment)
   for (const [name, value] of Object.entries({ COMPOSE_PROJECT_NAME: stack, [commitVariable]: commit }))
     if (value !== undefined && !environment.has(name)) environment.set(name, value)
-  const loader = new ComposeLoader({
-    ...options,
-    warn,
-    variables,
-    onRelativePath: (written, path) => relativePaths.set(path, written),
-    onLocalBind: (written, source) => localBinds.set(source, written),
-  })
+  const loader = new ComposeLoader(
+    {
+      ...options,
+      warn,
+      variables,
+      onRelativePath: (written, path) => relativePaths.set(path, written),
+      onLocalBind: (written, source) => localBinds.set(source, written),
+    },
+    locations,
+  )
   const { services = {}, jobs, ...file } = await loader.load(absolute, { folder, environment })
   const { scheduled, manual } = splitJobs(jobs ?? {}, services)
   const watched = variables.watch(environment)
   const complete = completeServices({ ...services, ...scheduled }, watched)
   const [cycle] = dependencyCycles(complete)
-  if (cycle !== undefined) throw invalid(cycle)
+  if (cycle !== undefined) throw new KeyMistakesError([cycle])
   const ofCommand = complete[options.commandService ?? '']?.profiles ?? []
   const active = [...activeProfiles(options.profiles ?? [], environment), ...ofCommand]
   const all = Object.entries(complete).map(([name, service]) => {
@@ -129,10 +141,10 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
   })
   const missingEnvFile: MissingEnvFile = (path, isRequired) =>
     variables.standInForService(path) ?? (options.missingEnvFile?.(folder) ?? refuseIfRequired)(path, isRequired)
-  const withFiles = (service: Service): Service =>
-    withServiceFiles(service, watched, missingEnvFile, warn, (path, read) => variables.onServiceFile(path, read))
+  const withFiles = (name: string, service: Service): Service =>
+    withServiceFiles(name, service, watched, missingEnvFile, warn, (path, read) => variables.onServiceFile(path, read))
   const enabled = Object.fromEntries(
-    all.filter(([, service]) => hasProfile(service, active)).map(([name, service]) => [name, withFiles(service)]),
+    all.filter(([, service]) => hasProfile(service, active)).map(([name, service]) => [name, withFiles(name, service)]),
   )
   const disabled = Object.fromEntries(all.filter(([, service]) => !hasProfile(service, active)))
   const data = reviewDataVariables({ ...file, services: enabled }, disabled, environment, variables)
@@ -154,7 +166,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     ...(Object.keys(manual).length > 0 && { jobs: manual }),
     services: enabled,
     environment: data.environment,
-    locations: loader.locations,
+    locations,
     files: absolute,
     folder,
     ...(commit !== undefined && { commit }),

@@ -1,45 +1,40 @@
 import { invalid, messageOf } from '#base/errors.js'
+import { KeyMistakesError, type KeyPlaces } from '#compose/key-places.js'
 import type { Service } from '#compose/specification.js'
+
+type Entries = Readonly<Record<string, unknown>>
 
 /** Gathers the mistakes of a file that show only when it is turned into the cluster's objects. */
 export class Mistakes {
   private readonly found: string[] = []
 
-  /** `locations` has `file:line` for keys such as `services.web.ports`. */
-  constructor(private readonly locations: ReadonlyMap<string, string>) {}
+  constructor(private readonly locations: KeyPlaces) {}
 
   /** The result of `work`, or undefined if it throws, which is noted for the key. */
   attempt<T>(key: string, work: () => T): T | undefined {
     try {
       return work()
     } catch (thrown) {
-      this.add(key, messageOf(thrown))
+      this.add(key, thrown)
       return undefined
     }
   }
 
   /** Like `attempt`, for a whole service: finds each key that cannot be used, by leaving out one after another. */
   attemptService<T>(name: string, service: Service, work: (service: Service) => T): T | undefined {
-    const failure = (given: Service): string | undefined => {
+    const failure = (given: Entries): Error | undefined => {
       try {
-        work(given)
+        work(given as Service)
         return undefined
       } catch (thrown) {
-        return messageOf(thrown)
+        return thrown as Error
       }
     }
-    const path = `services.${name}`
-    let rest = service
-    for (let message = failure(rest); message !== undefined; message = failure(rest)) {
-      const current = rest
-      // Every service needs an image, so leaving that out would only add a mistake.
-      const keys = Object.keys(current).filter((key) => key !== 'image')
-      const without = keys.map((key) => ({
-        key,
-        rest: Object.fromEntries(Object.entries(current).filter(([other]) => other !== key)) as Service,
-      }))
-      const wrong = without.find((one) => failure(one.rest) !== message)
-      this.add(wrong ? `${path}.${wrong.key}` : path, message)
+    let rest: Entries = service
+    for (let error = failure(rest); error !== undefined; error = failure(rest)) {
+      const { message } = error
+      const wrong = findWrongKey(rest, (without) => failure(without)?.message !== message)
+      this.add(['services', name, ...(wrong?.path ?? [])].join('.'), error)
       if (!wrong) return undefined
       rest = wrong.rest
     }
@@ -51,9 +46,28 @@ export class Mistakes {
     if (this.found.length > 0) throw invalid(this.found.join('\n'))
   }
 
-  private add(key: string, message: string): void {
-    const location = this.locations.get(key) ?? this.locations.get(key.split('.').slice(0, 2).join('.'))
-    const named = message.startsWith(key) ? message : `${key}: ${message}`
-    this.found.push(location === undefined ? named : `${location}: ${named}`)
+  private add(key: string, thrown: unknown): void {
+    const message = messageOf(thrown)
+    const mistakes =
+      thrown instanceof KeyMistakesError
+        ? thrown.mistakes
+        : [{ key, message: message.startsWith(key) ? message : `${key}: ${message}` }]
+    this.found.push(...mistakes.map((one) => this.locations.prefix(one)))
   }
+}
+
+/** The first key without which the failure changes, and the service without it. */
+function findWrongKey(
+  service: Entries,
+  changes: (without: Entries) => boolean,
+): { path: string[]; rest: Entries } | undefined {
+  const omit = (entries: Entries, key: string): Entries =>
+    Object.fromEntries(Object.entries(entries).filter(([other]) => other !== key))
+  // Every service needs an image, so leaving that out would only add a mistake.
+  const key = Object.keys(service).find((one) => one !== 'image' && changes(omit(service, one)))
+  if (key === undefined) return undefined
+  // The section `deploy` is long enough to be searched too.
+  const section = key === 'deploy' ? (service[key] as Entries) : {}
+  const below = Object.keys(section).find((one) => changes({ ...service, [key]: omit(section, one) }))
+  return { path: below === undefined ? [key] : [key, below], rest: omit(service, key) }
 }

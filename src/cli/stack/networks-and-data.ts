@@ -1,9 +1,10 @@
-import { invalid, messageOf } from '#base/errors.js'
+import { errnoOf, invalid, messageOf } from '#base/errors.js'
 import type { NetworkCreate } from '#client/networks.js'
+import { mistakeAt } from '#compose/key-places.js'
 import type { DataObject, Network } from '#compose/specification.js'
 import { bridgeOptionPrefix } from '#model/networks/bridge-warnings.js'
 import type { ConfigSpec, SecretSpec } from '#model/engine-api/secret.js'
-import { isAddress } from '#model/networks/address-text.js'
+import { isAddress, isSubnet } from '#model/networks/address-text.js'
 import { notAttachableLabel } from '#model/networks/attachable.js'
 import { bridgedLabel, isFixedSubnet } from '#model/networks/bridged.js'
 import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
@@ -37,11 +38,18 @@ export function networksOf({ services, networks = {} }: StackFile, stack: string
   for (const key of [...used].filter((name) => declared.has(name)).sort()) {
     const network = declared.get(key) ?? null
     const there = externalName(network, key)
+    if (there === undefined) checkSubnets(key, network)
     nameOf.set(key, there ?? network?.name ?? scopedName(stack, key))
     if (there !== undefined) external.push(there)
     else own.push(ownNetwork(network ?? {}, nameOf.get(key) ?? key, stack, fixedAddresses(services, key), hasDefaults))
   }
   return { own, external, nameOf }
+}
+
+function checkSubnets(key: string, network: Network | null): void {
+  for (const { subnet = '' } of network?.ipam?.config ?? [])
+    if (subnet !== '' && !isSubnet(subnet))
+      throw mistakeAt(`networks.${key}.ipam.config`, `${JSON.stringify(subnet)} is not a subnet like 10.1.0.0/24`)
 }
 
 /** The addresses that services ask for, by service. The network keeps them for these. */
@@ -50,7 +58,7 @@ function fixedAddresses(services: StackFile['services'], network: string): [serv
     const { ipv4_address: ipv4, ipv6_address: ipv6 } = service.networks?.[network] ?? {}
     return [ipv4, ipv6].flatMap((address): [string, string][] => {
       if (address === undefined) return []
-      if (!isAddress(address)) throw invalid(`services.${name}.networks.${network}: invalid address: ${address}`)
+      if (!isAddress(address)) throw mistakeAt(`services.${name}.networks.${network}`, `invalid address: ${address}`)
       return [[name, address]]
     })
   })
@@ -165,6 +173,7 @@ function content(
   try {
     return readFileUpTo(file, bytesMax)
   } catch (thrown) {
-    throw invalid(`${keyPath}: ${messageOf(thrown)}`, thrown)
+    const cause = errnoOf(thrown) === 'ENOENT' ? `the file ${file} does not exist` : messageOf(thrown)
+    throw invalid(`${keyPath}: ${cause}`, thrown)
   }
 }

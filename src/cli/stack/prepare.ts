@@ -15,6 +15,7 @@ import { confirmPublicPorts } from '../options/private-ports.js'
 import { applyComposeMeaning } from './compose-rule/meaning.js'
 import { allowEmptyData, withoutRefusals } from './compose-rule/refusals.js'
 import { withEmptyEntrypoints } from './defaults.js'
+import { checkSpec, checkTotalSize } from './early-checks.js'
 import { keepEquivalents } from './equivalents.js'
 import { listIgnoredSettings } from './file-warnings.js'
 import { dropIgnoredByDocker } from './ignored-by-docker.js'
@@ -241,9 +242,11 @@ function convertFile(
     configs: byName(configs),
   }
   const unordered = Object.entries(file.services).flatMap(
-    ([key, service]) => mistakes.attemptService(key, service, (one) => serviceSpec(key, one, scope)) ?? [],
+    ([key, service]) =>
+      mistakes.attemptService(key, service, (one) => checkSpec(key, serviceSpec(key, one, scope))) ?? [],
   )
   mistakes.throwAny()
+  checkTotalSize(stack, unordered, { secrets, configs })
   return { secrets, configs, networks, unordered }
 }
 

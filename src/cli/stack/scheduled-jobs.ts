@@ -1,4 +1,4 @@
-import { invalid } from '#base/errors.js'
+import { mistakeAt } from '#compose/key-places.js'
 import type { Job, Service } from '#compose/specification.js'
 import { scheduleLabel, scheduleLabels } from '#model/jobs/job-runs.js'
 
@@ -20,11 +20,13 @@ export function splitJobs(
       manual[name] = job
       continue
     }
-    if (Object.hasOwn(services, name)) throw invalid(`jobs.${name}: a service has that name too: rename one of them`)
+    if (Object.hasOwn(services, name))
+      throw mistakeAt(`jobs.${name}`, 'a service has that name too: rename one of them')
     const other = Object.keys(job.depends_on ?? {}).find((key) => Object.hasOwn(jobs, key))
     if (other !== undefined)
-      throw invalid(
-        `jobs.${name}.depends_on: in a stack, a run does not start the job ${other}: depend on services only`,
+      throw mistakeAt(
+        `jobs.${name}.depends_on`,
+        `in a stack, a run does not start the job ${other}: depend on services only`,
       )
     // A job has no `deploy` section for labels of the service.
     const own = Object.entries(job.labels ?? {}).filter(([key]) => key.startsWith(`${scheduleLabel}.`))
@@ -37,7 +39,7 @@ export function splitJobs(
 function labelsOf(keyPath: string, triggers: readonly Trigger[]): Record<string, string> {
   const agreed = (key: 'concurrency' | 'missed_fires'): string | undefined => {
     const values = new Set(triggers.flatMap((trigger) => trigger[key] ?? []))
-    if (values.size > 1) throw invalid(`${keyPath}: ${key} applies to the whole job: give all entries the same value`)
+    if (values.size > 1) throw mistakeAt(keyPath, `${key} applies to the whole job: give all entries the same value`)
     return [...values][0]
   }
   const times = triggers.map(({ cron = '', timezone }) => (timezone ? `CRON_TZ=${timezone} ${cron}` : cron))

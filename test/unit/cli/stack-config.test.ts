@@ -132,7 +132,7 @@ describe('stack config', () => {
     )
     await assert.rejects(
       configOf('-', { text: 'services: {a: {image: x, imag: y}}' }),
-      /services\.a Additional property imag is not allowed/,
+      /services\.a has the unknown key imag/,
     )
     await assert.rejects(
       configOf('-', { text: 'services: {a: {image: x, ports: ["1:x"]}}' }),

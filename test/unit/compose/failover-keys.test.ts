@@ -27,7 +27,7 @@ describe('the key x-failover', () => {
   it('refuses a wrong value, and labels that contradict it', async () => {
     await assert.rejects(load('x-failover: ture'), /x-failover: invalid value "ture": write true, manual or false/)
     await assert.rejects(load('x-failover: 2'), /x-failover: invalid value/)
-    await assert.rejects(load('volumes: {a: {x-failover: manual}}'), /volumes\.a\.x-failover .*skep\.promote=manual/)
+    await assert.rejects(load('volumes: {a: {x-failover: manual}}'), /volumes\.a\.x-failover: .*skep\.promote=manual/)
     await assert.rejects(load('volumes: {a: {x-failover: false, labels: {skep.copies: "2"}}}'), /keep one of them/)
   })
 

@@ -78,7 +78,7 @@ describe('the limits of Compose files', () => {
   })
 
   it('stop reading an env_file that has no end', () => {
-    assert.throws(() => withServiceFiles({ env_file: [{ path: '/dev/zero' }] }, new Map()), /larger than 16 MB/)
+    assert.throws(() => withServiceFiles('web', { env_file: [{ path: '/dev/zero' }] }, new Map()), /larger than 16 MB/)
   })
 
   it('hold for the YAML of devices too', () =>

@@ -336,7 +336,10 @@ services:
       'c.yml': 'services: {a: {extends: b}, b: {extends: a}}',
     })
     await assert.rejects(folder.load({ files: ['a.yml'] }), /include cycle detected:/)
-    await assert.rejects(folder.load({ files: ['c.yml'] }), /Circular reference:\n {2}a in/)
+    await assert.rejects(
+      folder.load({ files: ['c.yml'] }),
+      /c\.yml:1: services\.a\.extends: the services extend each other: a in/,
+    )
   })
 
   it('has only the services of the active profiles, and those that are asked for', async () => {
@@ -371,10 +374,10 @@ services:
     })
     await assert.rejects(folder.load(), ({ message }: Error) => {
       assert.deepEqual(message.replaceAll('standard input', '-').split('\n'), [
-        'compose.yml:4: services.web Additional property enviroment is not allowed: did you mean environment?',
+        'compose.yml:4: services.web has the unknown key enviroment. Did you mean environment?',
         'compose.yml:5: services.web.ports.0 needs target',
         'compose.yml:7: services.web.deploy.replicas must be an integer',
-        'compose.yml:8: services.web.deploy.resources Additional property limit is not allowed: did you mean limits?',
+        'compose.yml:8: services.web.deploy.resources has the unknown key limit. Did you mean limits?',
         'compose.yml:9: services.web.healthcheck.interval must be a duration such as 10s or 1m30s',
       ])
       return true
@@ -425,7 +428,7 @@ services:
       31,
     ])
     folder.write({ 'compose.yml': 'services:\n  a: {image: x}\n  a: {image: y}' })
-    await assert.rejects(folder.load(), /compose\.yml:3: mapping key "a" already defined/)
+    await assert.rejects(folder.load(), /compose\.yml:3: services\.a: the key is already on line 2/)
   })
 
   it('may use anchors in any number, up to a limit for the result', async () => {

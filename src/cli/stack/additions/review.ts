@@ -31,7 +31,9 @@ export function reviewAdditions(
       ? []
       : [describeUnnamedOverride(override, '--compose-file', cwd)]),
     ...explainLostVariables(stack, variables?.blank ?? [], before?.Variables, specs),
-    ...ignored.filter(({ key }) => !isTolerated(key)).map(({ sentence }) => sentence),
+    ...ignored
+      .filter(({ key }) => !isTolerated(key))
+      .map(({ key, sentence }) => file.locations.prefix({ key, message: sentence })),
   ]
   if (reasons.length > 0) throw refusedChanges(limited(reasons, 'keys have no effect'))
   const hasOverride = files.slice(1).some((path) => basename(path).includes('.override.'))

@@ -20,8 +20,8 @@ export function readPathSetting({
     if (kind) kinds.set(resolve(key), kind)
     else if (/^[.~/]/.test(key)) {
       const meant = typeof value === 'string' ? closest(value, pathKinds) : undefined
-      const where = locations.get(`x-paths.${key}`) ?? 'the Compose file'
-      mistakes.push(`${where}: x-paths: ${key} must be ship, volume or host${meant ? `: did you mean ${meant}?` : ''}`)
+      const message = `x-paths: ${key} must be ship, volume or host${meant ? `: did you mean ${meant}?` : ''}`
+      mistakes.push(locations.prefix({ key: `x-paths.${key}`, message }))
     }
   }
   if (mistakes.length > 0) throw invalid(mistakes.join('\n'))

@@ -1,0 +1,57 @@
+/* Values that the managers would refuse too. They know neither the file nor the key, and a request that is too large never reaches them. */
+import { invalid } from '#base/errors.js'
+import { mistakeAt } from '#compose/key-places.js'
+import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { isImageReference } from '#model/images/image-reference.js'
+import { parseConstraints } from '#model/services/constraint.js'
+import { requestBytesMax, transactionBytesMax, variableBytesMax } from '#model/size-limits.js'
+import { shortName } from '#model/stacks/stack.js'
+import type { StackData } from './networks-and-data.js'
+
+const mebibyte = 1024 * 1024
+
+/** Returns the spec, or throws `invalid`. No message has the actual size, because `Mistakes` compares them to find the key. */
+export function checkSpec(key: string, spec: ServiceSpec): ServiceSpec {
+  const { ContainerSpec: { Image: image = '', Env: variables = [] } = {}, Placement } = spec.TaskTemplate ?? {}
+  const long = variables.find((line) => Buffer.byteLength(line) >= variableBytesMax)
+  if (long !== undefined)
+    throw invalid(
+      `the variable ${long.slice(0, 100).split('=', 1)[0]} is larger than ${variableBytesMax / 1024} KB, so no program can start with it: use a secret or a config`,
+    )
+  if (measureTexts(spec) > transactionBytesMax)
+    throw invalid(
+      `it is too large: a service may have ${transactionBytesMax / mebibyte} MB in all. Keep long texts in files of the project or the image`,
+    )
+  if (!isImageReference(image))
+    throw mistakeAt(`services.${key}.image`, `${JSON.stringify(image.slice(0, 300))} is not a valid repository/tag`)
+  parseConstraints(Placement?.Constraints ?? [])
+  return spec
+}
+
+export function checkTotalSize(
+  stack: string,
+  specs: readonly ServiceSpec[],
+  data: Record<'secrets' | 'configs', StackData>,
+): void {
+  const parts = [
+    ...specs.map((spec) => [`services.${shortName(stack, spec.Name ?? '')}`, spec] as const),
+    ...Object.entries(data).flatMap(([kind, { own, nameOf }]) => {
+      const keys = new Map([...nameOf].map(([key, name]) => [name, key]))
+      return own.map((one) => [`${kind}.${keys.get(one.Name ?? '')}`, one] as const)
+    }),
+  ]
+  const sizes = parts.map(([key, value]) => ({ key, bytes: measureTexts(value) }))
+  if (sizes.reduce((sum, { bytes }) => sum + bytes, 0) <= requestBytesMax) return
+  const largest = sizes.reduce((one, other) => (other.bytes > one.bytes ? other : one))
+  throw mistakeAt(
+    largest.key,
+    `this is the largest part of a stack that is too large: its services, secrets and configs may have ${requestBytesMax / mebibyte} MB in all. Keep large files in the project or the image`,
+  )
+}
+
+/** Every encoding of the value is at least as large, so nothing is refused that the managers would take. */
+function measureTexts(value: unknown): number {
+  if (typeof value === 'string') return Buffer.byteLength(value)
+  if (typeof value !== 'object' || value === null) return 0
+  return Object.values(value).reduce<number>((sum, one) => sum + measureTexts(one), 0)
+}
