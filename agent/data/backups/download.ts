@@ -56,7 +56,7 @@ export async function downloadSnapshot(part: SnapshotPart, target: string, claim
     // The files may grow by all that the patch has.
     await makeRoom(target, { bytes: 2 * own.reduce((total, { bytes }) => total + bytes, 0), inodes: 0 }, claim)
     const download = { snapshot: selectManifest(snapshotId), paths: own.map(({ name }) => `${patchesFolder}/${name}`) }
-    await restore({ repository, snapshotId, volumes }, download, target, { signal: call.signal })
+    await restore({ repository, snapshotId, volumes }, download, target, call.signal)
     const readBase = (path: ByteString): never => {
       throw damagedPatch(`the backups before it lack ${textOf(path)}`)
     }
@@ -78,7 +78,15 @@ async function downloadBase(part: SnapshotPart, target: string, claim: Claim, ca
   const bytes = Math.max(sum(volumes, 'bytes'), keepsHoles(repository) ? 0 : sum(volumes, 'apparentBytes') - holeBytes)
   await makeRoom(target, { bytes: bytes + sum(volumes, 'patchBytes'), inodes: sum(volumes, 'inodes') }, claim)
   call.onProgress?.({ phase: 'restoring' })
-  for (const download of downloads) if (download.paths.length > 0) await restore(part, download, target, call)
+  // Each run of restic counts from 0.
+  let doneBytes = 0
+  for (const download of downloads.filter(({ paths }) => paths.length > 0)) {
+    const earlierBytes = doneBytes
+    await restore(part, download, target, call.signal, (written) => {
+      doneBytes = earlierBytes + written
+      call.onProgress?.({ phase: 'restoring', doneBytes, totalBytes: sum(volumes, 'apparentBytes') })
+    })
+  }
   for (const name of patched) {
     // restic loses a file whose inode also has a name with another count of links.
     const readBase = (path: ByteString): AsyncIterable<Uint8Array> =>
@@ -101,7 +109,8 @@ async function restore(
   { repository, snapshotId }: SnapshotPart,
   { snapshot, paths, isBase, files = [], excluded = [] }: Download,
   target: string,
-  { signal, onProgress }: JobCall,
+  signal: AbortSignal,
+  onBytes: (doneBytes: number) => void = () => undefined,
 ): Promise<void> {
   const flags = ['--target', target, '--json', ...(keepsHoles(repository) ? ['--sparse'] : [])]
   // restic takes only one of the two flags.
@@ -110,14 +119,20 @@ async function restore(
       ? excluded.flatMap((path) => ['--exclude', path])
       : paths.flatMap((path) => ['--include', `/${path}`])
   const onJson = (value: unknown): void => {
-    const { bytes_restored: doneBytes, total_bytes: totalBytes = 0 } = value as Record<string, number | undefined>
-    if (doneBytes !== undefined) onProgress?.({ phase: 'restoring', doneBytes, totalBytes })
+    const { bytes_restored: doneBytes } = value as { bytes_restored?: number }
+    if (doneBytes !== undefined) onBytes(doneBytes)
   }
+  // An older restic prints no progress of a restore. Nearly all that it writes is the restored files.
+  const ofProgress = isAtLeast(repository.resticVersion, '0.16.0') ? { onJson } : { onWritten: onBytes }
   const reset = async (): Promise<void> => {
     for (const path of paths) await removeTree(join(target, path))
   }
   const run = (...more: string[]): Promise<ResticEnd> =>
-    repository.attemptReading(['restore', ...snapshot, ...flags, ...more, ...selection], { onJson, signal }, reset)
+    repository.attemptReading(
+      ['restore', ...snapshot, ...flags, ...more, ...selection],
+      { ...ofProgress, signal },
+      reset,
+    )
   let end = await run('--verify')
   // A base may have two states of a file under its two names, and restic links them. It still checks each piece that it loads.
   if (isBase && mismatchPattern.test(end.messages)) end = await reset().then(() => run())

@@ -103,8 +103,11 @@ async function copySources(
   for (const source of sources) {
     onProgress?.({ phase: 'restoring', doneBytes, totalBytes })
     const [content, target] = [kept.contentOf(id, source), join(folder, source.name)]
-    doneBytes += source.bytes
-    if (await copyPacked(deps, id, source, target, signal)) continue
+    let unpackedBytes = doneBytes
+    const endBytes = (doneBytes += source.bytes)
+    const onBytes = (bytes: number): void =>
+      onProgress?.({ phase: 'restoring', doneBytes: Math.min((unpackedBytes += bytes), endBytes), totalBytes })
+    if (await copyPacked(deps, id, source, target, signal, onBytes)) continue
     if (source.keptAt !== undefined) await copyExposed(deps, content, source.isFile === true, target, signal)
     // An admin may have linked a volume's directory to another disk.
     else if (source.path === undefined && !isLayerSource(source))

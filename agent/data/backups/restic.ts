@@ -13,7 +13,7 @@ import { hostVersions } from '#model/hosts/host-versions.js'
 import { isAtLeast } from '#model/release.js'
 import { Proxies, type ProxySettings } from '#registry/proxies.js'
 import { exec } from '#sys/exec.js'
-import { stallMinutes, StallWatch } from './stall-watch.js'
+import { stallMinutes, StallWatch, watchWrittenBytes } from './stall-watch.js'
 
 const oldestVersion = hostVersions.restic.min
 const versionKeepMs = 60_000
@@ -96,6 +96,8 @@ export interface ResticOptions {
   stopAt?: RegExp
   /** Gets each line of standard output that is JSON. */
   onJson?(value: unknown): void
+  /** Gets the bytes that restic has written so far, each second. */
+  onWritten?(bytes: number): void
   /** Gets the path of each file that `backup --json` could not save whole, and restic's message. That may be empty. */
   onUnread?(path: string, message: string): void
   /** `stop` ends restic, which then has no exit code of success. */
@@ -167,6 +169,7 @@ async function runCommand(
     isIsolated,
     stopAt,
     onJson,
+    onWritten,
     onUnread,
     onLine,
   }: ResticOptions,
@@ -216,6 +219,7 @@ async function runCommand(
     },
     clock: deps.clock,
   })
+  using _written = onWritten && watchWrittenBytes(deps.clock, child.pid, onWritten)
   child
     .reader(2)
     .setEncoding('utf8')

@@ -3,6 +3,7 @@ import type { Clock, Timer } from '#base/clock.js'
 
 export const stallMinutes = 5
 const checkPeriodMs = 30_000
+const writtenPeriodMs = 1_000
 /** More than restic needs to renew its lock, or to connect again and again, and less than the slowest link carries. */
 const progressBytesMin = 128 * 1024
 
@@ -33,7 +34,7 @@ export class StallWatch implements Disposable {
 
   private check(): void {
     const { deps } = this
-    const total = readTransferredBytes(deps.pid)
+    const total = readTransferredBytes(deps.pid, /^[rw]char: (\d+)/gm)
     if (total === undefined) return
     const bytes = total - deps.countPrintedBytes()
     this.idleMs += checkPeriodMs
@@ -43,10 +44,20 @@ export class StallWatch implements Disposable {
   }
 }
 
+/** Calls `onWritten` each second, until the result is disposed of. */
+export function watchWrittenBytes(clock: Clock, pid: number, onWritten: (bytes: number) => void): Disposable {
+  const check = (): void => {
+    timer = clock.setTimer(writtenPeriodMs, check)
+    onWritten(readTransferredBytes(pid, /^wchar: (\d+)/gm) ?? 0)
+  }
+  let timer = clock.setTimer(writtenPeriodMs, check)
+  return { [Symbol.dispose]: () => timer.cancel() }
+}
+
 /** `rchar` and `wchar` of proc_pid_io(5) count files, pipes and sockets. Undefined if the kernel does not count them. */
-function readTransferredBytes(pid: number): number | undefined {
+function readTransferredBytes(pid: number, fields: RegExp): number | undefined {
   try {
-    const counts = readFileSync(`/proc/${pid}/io`, 'utf8').matchAll(/^[rw]char: (\d+)/gm)
+    const counts = readFileSync(`/proc/${pid}/io`, 'utf8').matchAll(fields)
     return [...counts].reduce((sum, [, count]) => sum + Number(count), 0)
   } catch {
     return undefined

@@ -25,12 +25,13 @@ export async function copyPacked(
   source: KeptSource,
   target: string,
   signal: AbortSignal,
+  onBytes?: (bytes: number) => void,
 ): Promise<boolean> {
   const { kept } = deps.volumes
   const isCopied = await kept.unpacking(id, async () => {
     const folder = kept.findPacked(id, source)
     if (folder === undefined || isHalfUnpacked(folder)) return false
-    await unpackTree(folder, target, { isFile: source.isFile, signal })
+    await unpackTree(folder, target, { isFile: source.isFile, signal, onBytes })
     return true
   })
   if (!isCopied) await makePlain(deps, id, source, signal)

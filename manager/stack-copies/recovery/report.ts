@@ -1,6 +1,7 @@
 import { notFound } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
+import { encodeImageProgress } from '#model/backups/restore-requests.js'
 import {
   failIfAddressLost,
   isRecoveryActor,
@@ -62,7 +63,8 @@ export function reportRecovery(tx: ReadTx, readVerdict: ReadVerdict): RecoveryRe
         ({ name, backupId, phase }) => (backupId !== '' && phase !== 'back') || listServicesOf(tx, name).length > 0,
       )
       .map((stack) => {
-        const parts = tx.get('stackRestore', stack.name)?.parts ?? []
+        const restore = tx.get('stackRestore', stack.name)
+        const parts = restore?.parts ?? []
         return {
           Name: stack.name,
           ...(stack.backupId !== '' && { BackupTime: new Date(stack.backupTimeMs).toISOString() }),
@@ -71,6 +73,7 @@ export function reportRecovery(tx: ReadTx, readVerdict: ReadVerdict): RecoveryRe
             0,
           ),
           TotalBytes: parts.reduce((sum, { bytes }) => sum + bytes, 0),
+          ...encodeImageProgress(restore),
           Notes: stack.notes,
           ...reportState(tx, stack, readVerdict),
         }

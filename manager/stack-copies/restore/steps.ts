@@ -135,7 +135,6 @@ export class RestoreSteps {
   private async stage(part: RestorePart, signal: AbortSignal): Promise<void> {
     const { nodeId, snapshotId, bytes } = part
     const heldAs = part.layers?.[0]?.heldAs
-    const { clock } = this.deps
     const { restoreId, isSealed, stack, actor } = this.restore
     const owner = rightsOf(this.deps.store.view(), actor).role === 'admin' ? undefined : stack
     const { groups } = listContents(this.restore, await this.readDescription(), isSealed)
@@ -146,13 +145,7 @@ export class RestoreSteps {
       this.update(({ parts }) => ({
         parts: parts.map((one) => (one.snapshotId === snapshotId ? { ...one, ...fields } : one)),
       }))
-    let recordedAtMs = clock.monotonicMs()
-    const onProgress: JobCall['onProgress'] = ({ doneBytes }) => {
-      if (!doneBytes || clock.monotonicMs() - recordedAtMs < progressPeriodMs) return
-      recordedAtMs = clock.monotonicMs()
-      // Progress is only for display, and the write at the end notices a failure of the store.
-      record({ stagedBytes: Math.min(bytes, Math.round(doneBytes)) }).catch(() => undefined)
-    }
+    const onProgress = this.recordProgress((doneBytes) => record({ stagedBytes: Math.min(bytes, doneBytes) }))
     const order = { restoreId, targets, owner }
     const call = { signal, onProgress }
     if (heldAs !== undefined) {
@@ -169,6 +162,19 @@ export class RestoreSteps {
     await record({ state: 'staged', stagedBytes: bytes })
   }
 
+  private recordProgress(
+    record: (doneBytes: number, totalBytes: number) => Promise<void>,
+  ): NonNullable<JobCall['onProgress']> {
+    const { clock } = this.deps
+    let recordedAtMs = clock.monotonicMs()
+    return ({ doneBytes, totalBytes = 0 }) => {
+      if (!doneBytes || clock.monotonicMs() - recordedAtMs < progressPeriodMs) return
+      recordedAtMs = clock.monotonicMs()
+      // Progress is only for display, and the write at the end notices a failure of the store.
+      record(Math.round(doneBytes), Math.round(totalBytes)).catch(() => undefined)
+    }
+  }
+
   /** Nodes fetch the images from the manager, as they do after a deployment. */
   private async loadImages(images: SavedImage[]): Promise<void> {
     if (images.length === 0) return
@@ -182,10 +188,19 @@ export class RestoreSteps {
       ready[0]
     if (!node) throw unavailable('no node is ready to load the images')
     const isTest = policyOf(this.restore).isThrowaway
-    const load = (some: SavedImage[]): Promise<unknown> =>
-      this.runJob(node.id, 'loadImages', { ...this.access, stack: this.restore.stack, images: some, isTest })
+    let hasProgress = this.restore.imageProgress !== undefined
+    const load = (some: SavedImage[]): Promise<unknown> => {
+      const names = [...new Set(some.map(({ name }) => name))]
+      const onProgress = this.recordProgress((doneBytes, totalBytes) => {
+        hasProgress = true
+        return this.update(() => ({ imageProgress: { names, doneBytes, totalBytes } }))
+      })
+      const order = { ...this.access, stack: this.restore.stack, images: some, isTest }
+      return this.runJob(node.id, 'loadImages', order, { signal: this.signal, onProgress })
+    }
     if (isTest) await load(images)
     else await this.addNotes(await loadSavedImages(images, load, this.signal))
+    if (hasProgress) await this.update(() => ({ imageProgress: undefined }))
   }
 
   /** A deployer's grant to read a path is none to create it. */

@@ -52,6 +52,8 @@ export function describeGroups(groups: readonly Group[]): string {
 }
 
 export function reportSaving(run: Run, groups: readonly Group[], progress: Partial<BackupProgress>): void {
-  const { waitsFor } = progress
-  run.report(stepOf(waitsFor ? `waiting for ${waitsFor}` : `saving ${describeGroups(groups)}`, progress))
+  const { waitsFor, phase } = progress
+  // The local copy has bytes and a time of its own.
+  const verb = phase === 'capturing' ? 'copying' : 'saving'
+  run.report(stepOf(waitsFor ? `waiting for ${waitsFor}` : `${verb} ${describeGroups(groups)}`, progress))
 }

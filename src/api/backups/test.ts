@@ -1,5 +1,6 @@
 import type { Actor } from '#model/access/actor.js'
-import { encodeDrill } from '#model/backups/backup-drill-json.js'
+import { encodeDrill, type DrillJson } from '#model/backups/backup-drill-json.js'
+import { encodeImageProgress } from '#model/backups/restore-requests.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
 import type { Route } from '../route.js'
@@ -10,13 +11,14 @@ export function drillRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     exchange.json(200, encodeDrill(await swarm.control().requestDrill(exchange.param('name'), exchange.actor)))
   }
   // The record of the copy's restore is gone if the test has ended a moment ago.
-  const readProgress = async (copy: string, actor: Actor): Promise<{ DoneBytes: number; TotalBytes: number }> => {
-    const { parts = [] } =
-      (await swarm
-        .control()
-        .getRestore(copy, actor)
-        .catch(() => undefined)) ?? {}
+  const readProgress = async (copy: string, actor: Actor): Promise<Partial<DrillJson['Run']>> => {
+    const restore = await swarm
+      .control()
+      .getRestore(copy, actor)
+      .catch(() => undefined)
+    const parts = restore?.parts ?? []
     return {
+      ...encodeImageProgress(restore),
       DoneBytes: parts.reduce((sum, { stagedBytes }) => sum + stagedBytes, 0),
       TotalBytes: parts.reduce((sum, { bytes }) => sum + bytes, 0),
     }

@@ -1,5 +1,6 @@
 import { onAbort } from '#base/abort.js'
 import { must } from '#base/assert.js'
+import { TransferMeter } from '#base/byte-progress.js'
 import { delay } from '#base/clock.js'
 import { conflict, kindOf, unavailable } from '#base/errors.js'
 import { describeRestoreProgress } from '#model/backups/restore-progress.js'
@@ -40,9 +41,10 @@ export async function followRestore(
     signals[Symbol.dispose]()
   })
   const obstacles = new Set<string>()
+  const meter = new TransferMeter()
   let present = started
   while (!hasRestoreEnded(present.Phase)) {
-    const text = describeRestoreProgress(present)
+    const text = describeRestoreProgress(present, (counts) => meter.describe(counts, context.clock.monotonicMs()))
     // An obstacle may need the user, so it stays on the screen, and comes at once.
     if (present.Error !== '' && !obstacles.has(text)) lines.show({ text })
     if (present.Error !== '') obstacles.add(text)

@@ -1,11 +1,12 @@
 import { listSome } from '#base/list-some.js'
 import { encodeProof, noDataChecked, type ProofJson } from '../stacks/proof.js'
 import type { BackupDrill, DrillPhase, DrillResult } from './backup-drill.js'
+import type { ImageProgressJson } from './restore-requests.js'
 
 /** The answer of `/skep/v1/stacks/NAME/backup-test`. */
 export interface DrillJson {
   /** The test that is under way. `Copy` is the name of its stack, and identifies the test. */
-  Run?: { Copy: string; Phase: DrillPhase; DoneBytes?: number; TotalBytes?: number }
+  Run?: { Copy: string; Phase: DrillPhase; DoneBytes?: number; TotalBytes?: number; Images?: ImageProgressJson }
   /** The last test that has passed or failed, and a later one that could not be finished. */
   Results: DrillResultJson[]
 }

@@ -1,27 +1,42 @@
 /* The words for the progress and the end of a restore, which the commands and the dashboard share. */
-import { humanSize } from '#base/byte-size.js'
+import { describeBytes, type ByteCounts } from '#base/byte-progress.js'
 import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
 import { nothingChanged } from '../stacks/change-plan.js'
-import type { StackRestoreJson } from './restore-requests.js'
+import type { ImageProgressJson, StackRestoreJson } from './restore-requests.js'
 import { restoreCommand } from './stack-moment.js'
 import type { RestorePhase } from './stack-restore.js'
 
 const activities: Partial<Record<RestorePhase, string>> = {
-  staging: 'Downloading the backup',
-  stopping: 'Stopping the tasks',
-  swapping: 'Putting the data in place',
-  starting: 'Starting the services',
+  stopping: 'stopping the tasks',
+  swapping: 'putting the data in place',
+  starting: 'starting the services',
 }
 
-/** The staging has a line for each tenth of the data. Empty between two steps. */
-export function describeRestoreProgress({ Phase, Error: error, Data, FromSnapshot }: StackRestoreJson): string {
-  if (error !== '') return `Waiting: ${error}`
-  const total = Data.reduce((sum, { Bytes }) => sum + Bytes, 0)
-  const tenths = Math.floor((10 * Data.reduce((sum, { StagedBytes }) => sum + StagedBytes, 0)) / total)
-  const share = Phase === 'staging' && tenths > 0 && tenths < 10 ? `: ${tenths * 10}% of ${humanSize(total, 3)}` : ''
-  const activity = FromSnapshot && Phase === 'staging' ? 'Preparing the data of the snapshot' : activities[Phase]
-  return Phase === 'staging' && tenths === 10 ? '' : `${activity ?? ''}${share}`
+/** A restore loads the images before the data, and they may take longer. */
+export function measureStaging(step: string, data: ByteCounts, images?: ImageProgressJson): [step: string, ByteCounts] {
+  if (!images) return [step, data]
+  const { Names, DoneBytes: doneBytes, TotalBytes: totalBytes } = images
+  return [`downloading the image${Names.length === 1 ? '' : 's'} ${listSome(Names)}`, { doneBytes, totalBytes }]
+}
+
+/** The present step, which is empty between two. Only the staging has bytes. */
+function measureRestore(restore: StackRestoreJson): [step: string, ByteCounts] {
+  const { Phase, Error: error, Data, FromSnapshot, Images } = restore
+  const none = { doneBytes: 0, totalBytes: 0 }
+  if (error !== '') return [`waiting: ${error}`, none]
+  if (Phase !== 'staging') return [activities[Phase] ?? '', none]
+  const doneBytes = Data.reduce((sum, { StagedBytes }) => sum + StagedBytes, 0)
+  const totalBytes = Data.reduce((sum, { Bytes }) => sum + Bytes, 0)
+  const step = FromSnapshot ? 'preparing the data of the snapshot' : 'downloading the backup'
+  return measureStaging(step, { doneBytes, totalBytes }, Images)
+}
+
+/** Empty between two steps. */
+export function describeRestoreProgress(restore: StackRestoreJson, describeCounts = describeBytes): string {
+  const [step, counts] = measureRestore(restore)
+  const bytes = describeCounts(counts)
+  return `${step.charAt(0).toUpperCase()}${step.slice(1)}${bytes && `: ${bytes}`}`
 }
 
 /** A line with what the judge has seen of a restored stack. */

@@ -97,6 +97,20 @@ export interface RestorePlanJson {
   Notes: string[]
 }
 
+/** The images that a restore is downloading. The total is 0 if it is unknown. */
+export interface ImageProgressJson {
+  Names: string[]
+  DoneBytes: number
+  TotalBytes: number
+}
+
+/** The field `Images` of an answer about a restore. */
+export function encodeImageProgress(restore: StackRestore | undefined): { Images?: ImageProgressJson } {
+  if (restore?.phase !== 'staging' || !restore.imageProgress) return {}
+  const { names, doneBytes, totalBytes } = restore.imageProgress
+  return { Images: { Names: names, DoneBytes: doneBytes, TotalBytes: totalBytes } }
+}
+
 export interface StackRestoreJson {
   ID: string
   BackupID: string
@@ -117,6 +131,7 @@ export interface StackRestoreJson {
   Shortfall?: string
   /** The stack's new revision, or 0 as long as the stack is untouched. */
   Revision: number
+  Images?: ImageProgressJson
   Data: RestoredDataJson[]
   Kept: { NodeName: string; Name: string; KeptAs: string }[]
   /** The moment with the code and data that it has replaced. */
@@ -160,6 +175,7 @@ export function encodeRestore(restore: StackRestore): StackRestoreJson {
     Warning: describeHalfRestored(restore) ?? '',
     ...(isInPlace && restore.shortfall !== undefined && { Shortfall: restore.shortfall }),
     Revision: restore.revision,
+    ...encodeImageProgress(restore),
     Data: restore.parts.flatMap(encodePart),
     Kept: restore.kept.map(({ nodeName, name, keptAs }) => ({ NodeName: nodeName, Name: name, KeptAs: keptAs })),
     ...(restore.undoMoment !== undefined && { UndoMoment: restore.undoMoment }),

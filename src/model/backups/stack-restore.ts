@@ -74,6 +74,8 @@ export interface StackRestore extends RestoreOrder {
   consumesSnapshot?: boolean
   /** Sentences about what comes back differently, or not at all. */
   notes: string[]
+  /** Set while a download of images takes long. It is only for display. */
+  imageProgress?: { names: string[]; doneBytes: number; totalBytes: number } | undefined
   parts: RestorePart[]
   kept: KeptData[]
   /** The id of the moment that undoes it. Only answers have it. */

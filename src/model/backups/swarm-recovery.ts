@@ -3,6 +3,7 @@ import type { SwarmBackupSummary, SwarmRestoreRequest } from '../data/swarm-back
 import type { Site } from '../monitoring/site.js'
 import { addressPrefix } from '../networks/port-access.js'
 import type { ProofJson } from '../stacks/proof.js'
+import type { ImageProgressJson } from './restore-requests.js'
 
 /** The author of a recovery's revisions. */
 export const recoveryActor: Actor = { kind: 'loop', name: 'recovery' }
@@ -137,6 +138,7 @@ export interface StackRecoveryReport {
   BackupTime?: string
   RestoredBytes: number
   TotalBytes: number
+  Images?: ImageProgressJson
   /** Sentences about what does not run, with the remedies. */
   Waits: string[]
   Notes: string[]

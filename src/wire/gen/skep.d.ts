@@ -16438,6 +16438,9 @@ export namespace skep {
             /** StackRestore shortfall. */
             shortfall?: (string|null);
 
+            /** StackRestore imageProgress. */
+            imageProgress?: (skep.v1.RestoreImageProgress.$Properties|null);
+
             /**
              * Creates a new StackRestore instance using the specified properties.
              * @param [properties] Properties to set
@@ -16569,12 +16572,92 @@ export namespace skep {
                 /** StackRestore shortfall */
                 shortfall?: (string|null);
 
+                /** StackRestore imageProgress */
+                imageProgress?: (skep.v1.RestoreImageProgress.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StackRestore. */
             type $Shape = skep.v1.StackRestore.$Properties;
+        }
+
+        /**
+         * Properties of a RestoreImageProgress.
+         * @deprecated Use skep.v1.RestoreImageProgress.$Properties instead.
+         */
+        interface IRestoreImageProgress extends skep.v1.RestoreImageProgress.$Properties {
+        }
+
+        /** Represents a RestoreImageProgress. */
+        class RestoreImageProgress {
+
+            /**
+             * Constructs a new RestoreImageProgress.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RestoreImageProgress.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RestoreImageProgress names. */
+            names: string[];
+
+            /** RestoreImageProgress doneBytes. */
+            doneBytes: number;
+
+            /** RestoreImageProgress totalBytes. */
+            totalBytes: number;
+
+            /**
+             * Creates a new RestoreImageProgress instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RestoreImageProgress instance
+             */
+            static create(properties: skep.v1.RestoreImageProgress.$Shape): skep.v1.RestoreImageProgress & skep.v1.RestoreImageProgress.$Shape;
+            static create(properties?: skep.v1.RestoreImageProgress.$Properties): skep.v1.RestoreImageProgress;
+
+            /**
+             * Encodes the specified RestoreImageProgress message. Does not implicitly {@link skep.v1.RestoreImageProgress.verify|verify} messages.
+             * @param message RestoreImageProgress message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RestoreImageProgress.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestoreImageProgress message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RestoreImageProgress & skep.v1.RestoreImageProgress.$Shape} RestoreImageProgress
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RestoreImageProgress & skep.v1.RestoreImageProgress.$Shape;
+        }
+
+        namespace RestoreImageProgress {
+
+            /** Properties of a RestoreImageProgress. */
+            interface $Properties {
+
+                /** RestoreImageProgress names */
+                names?: (string[]|null);
+
+                /** RestoreImageProgress doneBytes */
+                doneBytes?: (number|null);
+
+                /** RestoreImageProgress totalBytes */
+                totalBytes?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RestoreImageProgress. */
+            type $Shape = skep.v1.RestoreImageProgress.$Properties;
         }
 
         /**

@@ -40,6 +40,11 @@ export interface ImageJobDeps extends RepositoryDeps {
   ids: IdSource
 }
 
+/** For the progress of a download. The snapshots of earlier releases lack it. */
+const layerBytesTag = 'layer-bytes'
+
+const layerBytesOf = ({ layers }: ImageRecord): number => layers.reduce((total, { size }) => total + size, 0)
+
 /** restic gets every blob, also those that it should have already. So it stores again what the repository has lost. */
 export async function saveImages(
   deps: ImageJobDeps,
@@ -66,7 +71,8 @@ export async function saveImages(
     const tags = [runTag, `${imageTag}=${id}`, `manifest=${manifest.digest}`, `manifest-bytes=${manifest.size}`]
     if (digest !== undefined) tags.push(`${digestTag}=${digest}`)
     const files = [...blobs].map((blob) => `blobs/sha256/${hexOf(blob)}`)
-    const totalBytes = record.layers.reduce((total, { size }) => total + size, 0)
+    const totalBytes = layerBytesOf(record)
+    tags.push(`${layerBytesTag}=${totalBytes}`)
     await repository.run(
       `back up image ${name}`,
       ['backup', '--json', '--force', ...snapshotFlags(clusterId, tags), ...files],
@@ -101,15 +107,32 @@ export async function loadImages(deps: ImageJobDeps, order: OrderOf<'loadImages'
   using _pin = store.pin(order.images.map(({ id }) => id))
   let repository: ResticRepository | undefined
   let parts: TaggedSnapshot[] | undefined
+  const isOnlyRead = (image: SavedImage): boolean => order.storesNothing === true || hasImage(store, image)
+  const isWanted = (image: SavedImage): boolean => order.isTest === true || !isOnlyRead(image)
+  let [doneBytes, totalBytes] = [0, 0]
+  const onBytes = (bytes: number): void =>
+    call.onProgress?.({ phase: 'restoring', doneBytes: (doneBytes += bytes), totalBytes })
   for (const image of order.images) {
-    const isOnlyRead = order.storesNothing || hasImage(store, image)
-    if (order.isTest || !isOnlyRead) {
+    if (isWanted(image)) {
       repository ??= await ResticRepository.prepare(deps, { ...order, ...call })
-      parts ??= listWholeParts(listRuns(await listSnapshots(repository)))
-      await loadImage(isOnlyRead ? undefined : store, repository, image, parts, call)
+      if (!parts) {
+        parts = listWholeParts(listRuns(await listSnapshots(repository)))
+        totalBytes = measureImages(store, order.images.filter(isWanted), parts)
+      }
+      await loadImage(isOnlyRead(image) ? undefined : store, repository, image, parts, { signal: call.signal, onBytes })
     }
     if (!order.storesNothing) await keepRestoredImage(store, image, order.stack)
   }
+}
+
+/** It is 0 if the size of one is unknown. */
+function measureImages(store: ImageStore, images: readonly SavedImage[], parts: readonly TaggedSnapshot[]): number {
+  const sizes = images.map(({ id }) => {
+    const record = store.byId(id)
+    if (record) return layerBytesOf(record)
+    return Number(parts.find((part) => partIdOf(part) === id && part.tags.has(layerBytesTag))?.tags.get(layerBytesTag))
+  })
+  return sizes.reduce((total, size) => total + size, 0) || 0
 }
 
 function hasImage(store: ImageStore, image: SavedImage): boolean {
@@ -129,7 +152,7 @@ async function loadImage(
   repository: ResticRepository,
   image: SavedImage,
   parts: readonly TaggedSnapshot[],
-  call: JobCall,
+  call: { signal: AbortSignal; onBytes: (bytes: number) => void },
 ): Promise<void> {
   const { id, name, digest } = image
   const hasDigest = ({ tags }: TaggedSnapshot): boolean => digest === undefined || tags.get(digestTag) === digest
@@ -139,7 +162,7 @@ async function loadImage(
     .filter((part) => partIdOf(part) === id && hasDigest(part))
     .sort((a, b) => b.timeMs - a.timeMs)) {
     try {
-      const archive = readArchive(repository, snapshot, call)
+      const archive = readArchive(repository, snapshot, call.onBytes)
       // restic verifies what it reads.
       if (!store) return await finished(Readable.from(archive).resume())
       return await loadImageForServices(store, archive, wanted, call.signal)
@@ -155,7 +178,7 @@ async function loadImage(
 async function* readArchive(
   repository: ResticRepository,
   { id, tags }: TaggedSnapshot,
-  call: JobCall,
+  onBytes: (bytes: number) => void,
 ): AsyncGenerator<Uint8Array> {
   const manifest = {
     mediaType: MediaType.ociManifest,
@@ -164,10 +187,8 @@ async function* readArchive(
   }
   yield* encodeDocument('oci-layout', { imageLayoutVersion: '1.0.0' })
   yield* encodeDocument('index.json', { schemaVersion: 2, mediaType: MediaType.ociIndex, manifests: [manifest] })
-  let doneBytes = 0
   for await (const chunk of repository.dump('read its layers', [id, '/blobs'])) {
-    doneBytes += chunk.length
-    call.onProgress?.({ phase: 'restoring', doneBytes })
+    onBytes(chunk.length)
     yield chunk
   }
 }

@@ -28,6 +28,8 @@ interface UnpackOptions {
   /** Set if the tree stands for one bound file. */
   isFile?: boolean | undefined
   signal: AbortSignal
+  /** Gets the length of each piece of data. */
+  onBytes?: ((bytes: number) => void) | undefined
 }
 
 /** Makes the directory `target`, without waiting for the disk. */
@@ -93,7 +95,11 @@ function leaveFolders(entered: ListedEntry[], nextPath: ByteString): Change[] {
   return left.map(([path, { attributes }]) => ({ kind: 'attributes', path, attributes }))
 }
 
-async function* listChanges(folder: string, parts: Parts, { isFile, signal }: UnpackOptions): AsyncGenerator<Change> {
+async function* listChanges(
+  folder: string,
+  parts: Parts,
+  { isFile, signal, onBytes }: UnpackOptions,
+): AsyncGenerator<Change> {
   const buffer = Buffer.allocUnsafe(chunkBytes)
   const entered: ListedEntry[] = []
   for await (const [listedPath, entry] of readEntries(folder)) {
@@ -115,6 +121,7 @@ async function* listChanges(folder: string, parts: Parts, { isFile, signal }: Un
         const data = buffer.subarray(0, Math.min(chunkBytes, end - offset))
         await readExtents(folder, extents, data, offset)
         yield { kind: 'write', offset, length: data.length, data }
+        onBytes?.(data.length)
       }
     if (!parts.attributes) continue
     if (type === constants.S_IFDIR) entered.push([path, entry])

@@ -7,10 +7,11 @@ import { shortId } from '#base/short-id.js'
 import type { BackupRequestJson, BackupRunJson } from '#model/backups/backup-runs.js'
 import { leftOutReasons } from '#model/backups/left-out.js'
 import { titleOf } from '#model/backups/stack-backup-record.js'
+import type { LeftOutReason } from '#model/backups/stack-backup.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
-import { ProgressLines } from '../../progress/lines.js'
 import { escapeInLines } from '../../terminal-text.js'
+import { WorkLines } from '../../work-lines.js'
 
 export const pollMs = 300
 /** The election of a leader, or the restart of the daemon, takes less than this. */
@@ -30,8 +31,14 @@ export const now = verb({
   run: ({ context, args }) => backUpNow(context, args),
 })
 
-/** Shows the progress, and then what each backup has and leaves out. Throws if one has failed. */
-export async function backUpNow(context: Context, stacks: readonly string[]): Promise<void> {
+/** Nobody has to act on these: the owner has chosen them, or they are no data. */
+const harmlessReasons: readonly string[] = ['opted-out', 'system', 'cache', 'unused'] satisfies LeftOutReason[]
+
+/**
+ * Shows the progress, and then what each backup has and leaves out. The harmless gaps are named only once, for the first
+ * backups of a setup. Throws if one has failed.
+ */
+export async function backUpNow(context: Context, stacks: readonly string[], { isFirst = false } = {}): Promise<void> {
   const requests = await context.api.backupRuns.request(stacks)
   const ended = await followRuns(
     context,
@@ -41,7 +48,10 @@ export async function backUpNow(context: Context, stacks: readonly string[]): Pr
   const lines = requests.flatMap(({ Stack, Skipped }) => {
     if (Skipped !== undefined) return `${Stack} is left out, because ${Skipped}.`
     const { Error: error = 'it was removed, or its backups were turned off', Last } = ended.get(Stack) ?? {}
-    if (error === '' && Last) return describeBackup(Stack, Last)
+    if (error === '' && Last) {
+      const LeftOut = Last.LeftOut.filter(({ Reason }) => isFirst || !harmlessReasons.includes(Reason))
+      return describeBackup(Stack, { ...Last, LeftOut })
+    }
     failures.push(`The backup of ${titleOf(Stack)} has failed. ${asSentence(error)}`)
     return []
   })
@@ -55,7 +65,7 @@ async function followRuns(
   requests: readonly BackupRequestJson[],
 ): Promise<Map<string, BackupRunJson | undefined>> {
   const ended = new Map<string, BackupRunJson | undefined>()
-  const lines = new ProgressLines(context.stdout)
+  const lines = new WorkLines(context.stdout, context.clock)
   while (ended.size < requests.length) {
     await delay(context.clock, pollMs)
     const runs = await listRuns(context)
@@ -64,12 +74,8 @@ async function followRuns(
       const id = titleOf(Stack)
       if (!run || run.Served >= number) {
         ended.set(Stack, run)
-        if (context.stdout.isTTY) lines.show({ id, text: run?.Error === '' ? 'done' : 'failed' })
-      } else if (run.Step !== '') {
-        const { DoneBytes: current, TotalBytes: total } = run
-        const counts = `${humanSize(current, 3)}/${humanSize(total, 3)}`
-        lines.show({ id, text: run.Step, ...(total > 0 && { bar: { current, total, counts } }) })
-      }
+        lines.finish(id, run?.Error === '' ? 'done' : 'failed')
+      } else if (run.Step !== '') lines.show(id, run.Step, { doneBytes: run.DoneBytes, totalBytes: run.TotalBytes })
     }
   }
   lines.end()

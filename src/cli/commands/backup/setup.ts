@@ -81,13 +81,12 @@ export const setup = verb({
     const warn = (warning: string): void => void context.stderr.write(escapeInLines(`WARNING: ${warning}\n`))
     for (const warning of test.Warnings) warn(warning)
     if (flags.keep !== undefined) await backupRuns.setRetention(flags.keep)
-    await backUpNow(context, [])
+    await backUpNow(context, [], { isFirst: true })
     await warnOfGaps(context)
     print('Backups are scheduled for each night at 03:00 UTC, unless "x-backup" says otherwise.')
-    await backupRuns.forecast().then(
-      (forecast) => print(describeForecast(forecast)),
-      (thrown: unknown) => warn(`cannot tell how much the tests will download: ${messageOf(thrown)}`),
-    )
+    // The setup is complete without it.
+    const forecast = await backupRuns.forecast().catch(() => undefined)
+    if (forecast) print(describeForecast(forecast))
   },
 })
 

@@ -1,20 +1,20 @@
-import { humanSize } from '#base/byte-size.js'
 import { delay } from '#base/clock.js'
 import { conflict, kindOf, messageOf, unavailable } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
 import { shortId } from '#base/short-id.js'
 import { isFailedDrill, type DrillPhase } from '#model/backups/backup-drill.js'
 import type { DrillJson, DrillResultJson } from '#model/backups/backup-drill-json.js'
+import { measureStaging } from '#model/backups/restore-progress.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
 import { isSkippedByDrills } from '#model/settings/backup-settings.js'
 import { shortName } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
-import { ProgressLines } from '../../progress/lines.js'
 import { SlowStarts } from '../../progress/slow-starts.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { ofStack } from '../../stack/names.js'
 import { stackNameOf } from '../../stack/own-stack/argument.js'
+import { WorkLines } from '../../work-lines.js'
 
 const pollMs = 500
 /** The election of a leader, or the restart of the daemon, takes less than this. */
@@ -44,8 +44,6 @@ export const test = verb({
     const hasPassed = result.Outcome === 'passed'
     for (const note of result.Notes) context.stdout.write(escapeInLines(`  ${note}\n`))
     const lines = describeResult(stack, result)
-    if (result.HasLeftovers)
-      lines.push(`A node still has volumes of ${result.Copy}. They are removed as soon as it can.`)
     const out = hasPassed ? context.stdout : context.stderr
     out.write(escapeInLines(`${lines.join('\n')}\n`))
     return hasPassed ? 0 : 1
@@ -53,24 +51,23 @@ export const test = verb({
 })
 
 async function followDrill(context: Context, stack: string): Promise<DrillResultJson> {
-  const lines = new ProgressLines(context.stdout)
+  const work = new WorkLines(context.stdout, context.clock)
   let drill = await context.api.backupDrills.request(stack)
   const copy = drill.Run?.Copy ?? ''
   const hints = (service: string): string[] => [
     `The copy can reach nothing outside itself. If ${shortName(copy, service)} needs that to start, give it "x-backup-check: off", deploy, and make a new backup.`,
     `To end this test now, run "skep stack rm ${copy}".`,
   ]
-  const slowStarts = new SlowStarts(context, lines, { quiet: false, mayGoBack: false, hints })
+  const slowStarts = new SlowStarts(context, work.lines, { quiet: false, mayGoBack: false, hints })
   using _logs = { [Symbol.dispose]: () => slowStarts.end() }
   while (drill.Run?.Copy === copy) {
-    const { Phase: phase, DoneBytes: current = 0, TotalBytes: total = 0 } = drill.Run
-    const bar = { current, total, counts: `${humanSize(current, 3)}/${humanSize(total, 3)}` }
-    lines.show({ id: stack, text: steps[phase](drill.Run.Copy), ...(total > 0 && context.stdout.isTTY && { bar }) })
+    const { Phase: phase, DoneBytes: doneBytes = 0, TotalBytes: totalBytes = 0, Images } = drill.Run
+    work.show(stack, ...measureStaging(steps[phase](copy), { doneBytes, totalBytes }, Images))
     // The test goes on if its user may not see the copy, or if the swarm has no leader for a moment.
     if (phase === 'starting') await showSlowStarts(context, copy, slowStarts).catch(() => undefined)
     drill = await awaitNews(context, stack)
   }
-  lines.end()
+  work.end()
   const result = drill.Results.find(({ Copy }) => Copy === copy)
   if (!result) throw conflict(`a later test of ${stack} has replaced the result of this one. See "skep status"`)
   return result

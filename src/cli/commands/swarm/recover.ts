@@ -2,6 +2,7 @@ import { delay } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
+import { measureStaging } from '#model/backups/restore-progress.js'
 import type { RecoveryReport, RecoveryRequest } from '#model/backups/swarm-recovery.js'
 import type { Context } from '../../context.js'
 import { errorText } from '../../errors.js'
@@ -9,9 +10,10 @@ import { readUnlockKey } from '../../hosts/one-at-a-time.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { warnOfUnreachableSites } from '../../unreachable-sites.js'
 import { waitUntil } from '../../wait-until.js'
+import { WorkLines } from '../../work-lines.js'
 import { describeRestoredState } from './backup.js'
 import { initOnHost, installOnHost } from './init-host.js'
-import { describeOutcome, describePlan, describeProgress, isRecovered, listParts } from './recovery-text.js'
+import { describeOutcome, describePlan, describeProgress, isRecovered, listParts, nameOf } from './recovery-text.js'
 import { portsNotice, portsWarning } from './ports.js'
 import { unlockKeyText } from './tokens.js'
 
@@ -99,6 +101,7 @@ async function followRecovery(context: Context, api: EngineApi, host: string): P
 async function waitForStacks(context: Context, api: EngineApi): Promise<RecoveryReport> {
   const { clock, signal, stdout } = context
   const shown = new Set<string>()
+  const work = new WorkLines(stdout, clock, 0)
   let newsAtMs = clock.monotonicMs()
   for (let endedPolls = 0; ; await delay(clock, pollMs, signal)) {
     const report = await fetchReport(context, api)
@@ -107,7 +110,11 @@ async function waitForStacks(context: Context, api: EngineApi): Promise<Recovery
     const news = stacks.flatMap(describeProgress).filter((line) => !shown.has(line))
     for (const line of news) {
       shown.add(line)
-      stdout.write(escapeInLines(`${line}\n`))
+      work.print(line)
+    }
+    for (const stack of stacks.filter(({ State }) => State === 'restoring')) {
+      const data = { doneBytes: stack.RestoredBytes, totalBytes: stack.TotalBytes }
+      work.show(nameOf(stack), ...measureStaging('restoring', data, stack.Images))
     }
     if (news.length > 0 || stacks.some(({ State, Waits }) => State === 'restoring' && Waits.length === 0))
       newsAtMs = clock.monotonicMs()

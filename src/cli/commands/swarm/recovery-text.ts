@@ -7,20 +7,17 @@ import { describeSiteState, siteName } from '#model/monitoring/site.js'
 import { localMinute } from '../../units.js'
 
 const looseTitle = 'data outside services'
-const nameOf = ({ Name }: { Name: string }): string =>
+export const nameOf = ({ Name }: { Name: string }): string =>
   Name === wholeSwarm ? looseTitle : Name || 'services outside stacks'
 
 export const listParts = ({ Stacks, Loose }: RecoveryReport): StackRecoveryReport[] =>
   Loose ? [...Stacks, Loose] : Stacks
 
-/** Each line is shown once, so the progress has steps of 5%. */
+/** The lines that are shown once each. */
 export function describeProgress(stack: StackRecoveryReport): string[] {
-  const { State, Waits, RestoredBytes, TotalBytes } = stack
+  const { State, Waits } = stack
   if (State === 'blocked' || (stack.Name === wholeSwarm && State === 'running')) return []
-  if (State !== 'restoring') return [`${nameOf(stack)}: ${State}`]
-  const part =
-    TotalBytes > 0 ? `, ${5 * Math.floor((20 * RestoredBytes) / TotalBytes)}% of ${humanSize(TotalBytes)}` : ''
-  return [`restoring${part}`, ...Waits].map((text) => `${nameOf(stack)}: ${text}`)
+  return (State === 'restoring' ? Waits : [State]).map((text) => `${nameOf(stack)}: ${text}`)
 }
 
 export const isRecovered = (report: RecoveryReport): boolean =>

@@ -15,7 +15,7 @@ import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
 import { timeQuery } from '../../options/formats.js'
-import { ProgressLines } from '../../progress/lines.js'
+import { WorkLines } from '../../work-lines.js'
 import { escapeInLines } from '../../terminal-text.js'
 
 const repositoryHelp = 'The restic repository: /DIRECTORY, s3:https://HOST/BUCKET or sftp:USER@HOST:PATH'
@@ -182,11 +182,15 @@ async function readAccess(
   }
 }
 
-function progressOf({ stdout }: Context, id: string, isQuiet: boolean): (message: BackupMessage<unknown>) => void {
-  const lines = new ProgressLines(isQuiet ? undefined : stdout)
-  return ({ status, waitsFor, progressDetail: { current = 0, total = 0 } = {} }) => {
-    const counts = `${humanSize(current, 3)}/${humanSize(total, 3)}`
-    if (waitsFor !== undefined) lines.show({ id, text: escapeInLines(`waiting for ${waitsFor}`) })
-    else if (status) lines.show({ id, text: phaseTexts[status], ...(total > 0 && { bar: { current, total, counts } }) })
+function progressOf(
+  { stdout, clock }: Context,
+  id: string,
+  isQuiet: boolean,
+): (message: BackupMessage<unknown>) => void {
+  // The daemon reports a step only once, so its line cannot wait until the step has proved slow.
+  const lines = new WorkLines(isQuiet ? undefined : stdout, clock, 0)
+  return ({ status, waitsFor, progressDetail: { current: doneBytes = 0, total: totalBytes = 0 } = {} }) => {
+    if (waitsFor !== undefined) lines.show(id, `waiting for ${waitsFor}`)
+    else if (status) lines.show(id, phaseTexts[status], { doneBytes, totalBytes })
   }
 }
