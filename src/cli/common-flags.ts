@@ -38,6 +38,7 @@ export const commonFlags: Readonly<Record<string, string>> = {
   'stack follow': 'branch compose-file env env-file password-stdin',
   'stack grant': grants,
   'stack logs': logs,
+  'stack restore': 'at as plan yes',
   'stack revoke': `${grants} all`,
   'stack rollback': 'to plan detach',
   'swarm ca': 'rotate readmit',

@@ -21,7 +21,10 @@ describe('a swarm to which a stack has migrated', () => {
       )
     const moved = 'deploy: {labels: [skep.migration.ignore-keys=true]}'
     await deploy(moved, moved, '-y')
-    assert.match((await deploy('tmpfs: /data', '')).stderr, /^services.db.tmpfs has no effect, as under Docker/)
+    assert.match(
+      (await deploy('tmpfs: /data', '')).stderr,
+      /^\S.*:\d+: services.db.tmpfs has no effect, as under Docker/,
+    )
     // A migration reads no file.
     await daemon.manager.store.update((tx) => {
       const { reading: _, ...stack } = tx.get('stack', 'shop') ?? assert.fail('no stack')

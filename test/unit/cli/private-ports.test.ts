@@ -97,7 +97,7 @@ describe('private ports on the command line', () => {
       [await create('-p 81:80,allow=10.0.0.0/8'), /write published=PORT,target=PORT/],
       [await deploy('{target: 80, allow: []}'), /name a subnet/],
       [await deploy('{target: 80, allow: }'), /name a subnet/],
-      [await deploy('{target: 80, alow: [10.0.0.0/8]}'), /did you mean allow/],
+      [await deploy('{target: 80, alow: [10.0.0.0/8]}'), /Did you mean allow/],
     ] as const
     for (const [{ code, stderr, sent }, reason] of results) {
       assert.match(stderr, reason)

@@ -67,7 +67,7 @@ describe('settings on the command line', () => {
       await succeed(deploy, fileWith(`x-cluster: ${value}`))
       assert.equal((await specOf('shop_web')).labels['skep.cluster'], label)
     }
-    assert.match((await run(deploy, fileWith('x-cluster: {max-away: 2}'))).stderr, /did you mean max_away\?/)
+    assert.match((await run(deploy, fileWith('x-cluster: {max-away: 2}'))).stderr, /Did you mean max_away\?/)
   })
 
   it('shows for whom a cluster waits, and overrides that', async () => {
@@ -99,7 +99,10 @@ describe('settings on the command line', () => {
       'primary=true,replica-test=c, d,test=a, b',
     )
     assert.match((await run(deploy, fileWith('x-traffic-check: {tcp: 1, replica: {}}'))).stderr, /replica needs one of/)
-    assert.match((await run(deploy, fileWith('x-traffic-check: {tcp: 1, retry: 2}'))).stderr, /retry is not allowed/)
+    assert.match(
+      (await run(deploy, fileWith('x-traffic-check: {tcp: 1, retry: 2}'))).stderr,
+      /has the unknown key retry/,
+    )
     assert.match(await succeed('service update -d --traffic-check none shop_web'), /loses its traffic check/)
   })
 
@@ -149,7 +152,7 @@ describe('settings on the command line', () => {
       deploy: {x-rebalance: "off", update_config: {x-canary: 2}, labels: {skep.canary: "3"}}`
     const volumes = 'x-http: anchor, volumes: {data: {x-copies: 2}, old: {external: true, labels: {skep.copies: "2"}}}'
     const { stderr } = await run(`${deploy} --plan`, fileWith(keys, volumes))
-    assert.deepEqual(stderr.match(/^.*has no effect.*/gm)?.sort(), [
+    assert.deepEqual(stderr.match(/(?<=^standard input:[12]: ).*has no effect.*/gm)?.sort(), [
       'services.web.deploy.labels: skep.canary has no effect, because x-canary has another value: keep one of them',
       'services.web.deploy.update_config.x-canary has no effect. Did you mean x-canary directly in the service, beside its image?',
       'services.web.deploy.x-rebalance has no effect. Did you mean x-rebalance directly in the service, beside its image?',

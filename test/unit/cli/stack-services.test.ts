@@ -262,7 +262,7 @@ networks: {out: {}}
     assert.equal(code, 1)
     assert.match(
       stderr,
-      /^services.web.network_mode has no effect, so connections would not go through vpn\. .*\nNothing/,
+      /^standard input:4: services.web.network_mode has no effect, so connections would not go through vpn\. .*\nNothing/,
     )
   })
 

@@ -32,7 +32,7 @@ export const now = verb({
 })
 
 /** Nobody has to act on these: the owner has chosen them, or they are no data. */
-const harmlessReasons: readonly string[] = ['opted-out', 'system', 'cache', 'unused'] satisfies LeftOutReason[]
+const harmlessReasons = new Set<LeftOutReason>(['opted-out', 'system', 'cache', 'unused'])
 
 /**
  * Shows the progress, and then what each backup has and leaves out. The harmless gaps are named only once, for the first
@@ -49,7 +49,7 @@ export async function backUpNow(context: Context, stacks: readonly string[], { i
     if (Skipped !== undefined) return `${Stack} is left out, because ${Skipped}.`
     const { Error: error = 'it was removed, or its backups were turned off', Last } = ended.get(Stack) ?? {}
     if (error === '' && Last) {
-      const LeftOut = Last.LeftOut.filter(({ Reason }) => isFirst || !harmlessReasons.includes(Reason))
+      const LeftOut = Last.LeftOut.filter(({ Reason }) => isFirst || !harmlessReasons.has(Reason))
       return describeBackup(Stack, { ...Last, LeftOut })
     }
     failures.push(`The backup of ${titleOf(Stack)} has failed. ${asSentence(error)}`)
