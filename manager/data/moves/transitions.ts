@@ -64,10 +64,13 @@ export function createMove(
 export function followAvailability(tx: WriteTx, deps: MoveDeps, old: Node, node: Node): void {
   const [wasDrained, isDrained] = [old, node].map(({ spec }) => spec.availability === Availability.drain)
   if (isDrained && !wasDrained) for (const planned of planDrain(tx, node.id)) createMove(tx, deps, planned, 'drain')
-  if (wasDrained && !isDrained)
-    for (const move of tx.list('volumeMove'))
-      if (move.cause === 'drain' && move.sourceId === node.id && isBeforeSwitch(move))
-        endMove(tx, deps, move, 'cancelled', `${move.sourceName} is no longer drained`)
+  if (!wasDrained || isDrained) return
+  for (const move of tx.list('volumeMove')) {
+    if (move.cause !== 'drain' || move.sourceId !== node.id) continue
+    if (isBeforeSwitch(move)) endMove(tx, deps, move, 'cancelled', `${move.sourceName} is no longer drained`)
+    // Nobody wants this move any more, so its failure must not stay as a warning.
+    else if (move.phase === 'failed') tx.update('volumeMove', { ...move, phase: 'cancelled' })
+  }
 }
 
 /** Ends a move whose data stays on the source. */

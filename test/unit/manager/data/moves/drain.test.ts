@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { planDrainedTasks } from '#manager/data/moves/drained-tasks.js'
 import { planDrain } from '#manager/data/moves/plan.js'
+import { moveFaults } from '#manager/monitoring/problems/volume-faults.js'
 import { scaleService } from '#manager/specs/scale-service.js'
 import { TaskState } from '#model/task-state.js'
 import { MoveFixture, reserving } from './fixture.js'
@@ -197,6 +198,15 @@ describe('draining a node with volumes', () => {
       await swarm.resume()
       assert.deepEqual([swarm.phases, swarm.nodesOf('db')], [['cancelled'], ['n1']])
     })
+
+  it('warns of a move that has failed only for as long as the node is drained', async () => {
+    await swarm.deploy('db', { constraints: ['node.id==n1'] })
+    await drain()
+    assert.equal(moveFaults(swarm.manager.store.view()).length, 1)
+    await swarm.setAvailability('n1', 'active')
+    await swarm.settle()
+    assert.deepEqual([moveFaults(swarm.manager.store.view()), swarm.nodesOf('db')], [[], ['n1']])
+  })
 
   it('completes an update that begins during the first pass', async () => {
     const update = {
