@@ -1,7 +1,8 @@
 import { encodeNode } from '#api/nodes/encode.js'
 import { encodeWatchedService } from '#api/services/encode.js'
 import { encodeTaskSummary } from '#api/tasks/encode.js'
-import { delay, type Clock } from '#base/clock.js'
+import { delay, withTimeout, type Clock } from '#base/clock.js'
+import { unavailable } from '#base/errors.js'
 import type { ReadTx, Store, StoreEvent } from '#manager/store/store.js'
 import type { ObjectFinding, SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import { deepEqual, taskSpecsEqual } from '#model/schema/equality.js'
@@ -11,12 +12,15 @@ import { listWatchFindings } from './watch-findings.js'
 const roundMs = 200
 /** A round is sent after this time even without changes. */
 const quietMaxMs = 3_000
+const catchUpMaxMs = 1_000
 const objectsPerLineMax = 500
 
 interface SwarmWatchDeps {
   store: Pick<Store, 'view' | 'watch' | 'nextTurn'>
   /** Throws once the store is no longer that of a running manager, which ends the watch. */
   hasLeader(): boolean
+  /** Resolves once the store has all that the leader has committed. */
+  confirmRead(): Promise<void>
   clock: Clock
 }
 
@@ -34,7 +38,8 @@ export async function* watchSwarm(deps: SwarmWatchDeps, signal: AbortSignal): As
   let findings: ObjectFinding[] | undefined
   let last: { atMs: number; hasLeader: boolean } | undefined
   while (!changed.isRestored) {
-    const hasLeader = deps.hasLeader()
+    // A manager that has just started has a leader while its store still passes through the stacks of the past.
+    const hasLeader: boolean = deps.hasLeader() && (last?.hasLeader || (await catchUp(deps)))
     const isDue = !last || last.hasLeader !== hasLeader || clock.monotonicMs() - last.atMs >= quietMaxMs
     if (isDue || !changed.isEmpty) {
       const round = changed
@@ -48,6 +53,13 @@ export async function* watchSwarm(deps: SwarmWatchDeps, signal: AbortSignal): As
     }
     await delay(clock, roundMs, signal)
   }
+}
+
+function catchUp(deps: SwarmWatchDeps): Promise<boolean> {
+  return withTimeout(deps.clock, catchUpMaxMs, deps.confirmRead(), () => unavailable('no answer')).then(
+    () => true,
+    () => false,
+  )
 }
 
 class ChangedIds {

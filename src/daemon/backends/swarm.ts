@@ -62,7 +62,8 @@ export function swarmBackend(node: SwarmNode, needs: SwarmBackend['needs'], cloc
         if (requireManager() !== manager) throw unavailable('the manager was restarted')
         return manager.hasLeader
       }
-      return watchSwarm({ store: manager.store, hasLeader, clock }, signal)
+      const confirmRead = (): Promise<void> => manager.raft.confirmRead()
+      return watchSwarm({ store: manager.store, hasLeader, confirmRead, clock }, signal)
     },
   }
 }

@@ -70,7 +70,8 @@ export async function serveManager(
   deps.swarm.explainOlderManagers = () => explainOlderManagers(store.view())
   deps.swarm.describeNodeMembers = (nodeId) => describeNodeMembers(store.view(), nodeId)
   // In real time, because the reader is a client that cannot move the manual clock.
-  deps.swarm.watch = (signal) => watchSwarm({ store, hasLeader: () => true, clock: systemClock }, signal)
+  deps.swarm.watch = (signal) =>
+    watchSwarm({ store, hasLeader: () => true, ...member.manager.raft, clock: systemClock }, signal)
   const daemon = await FakeDaemon.start(deps, reviewer)
   swarmsByHost.set(daemon.host, manager)
   return {

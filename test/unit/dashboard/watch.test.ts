@@ -12,9 +12,13 @@ import { ManualClock } from '../../support/clocks/manual-clock.js'
 import { containerSpec, taskSpec } from '../../support/cluster/objects.js'
 
 /** Returns a function that reads the next round, with its lines joined. */
-function startWatch({ store }: TestManager, hasLeader = (): boolean => true): () => Promise<Required<SwarmChanges>> {
+function startWatch(
+  { store }: TestManager,
+  hasLeader = (): boolean => true,
+  confirmRead = (): Promise<void> => Promise.resolve(),
+): () => Promise<Required<SwarmChanges>> {
   const clock = new ManualClock()
-  const lines = watchSwarm({ store, hasLeader, clock }, new AbortController().signal)
+  const lines = watchSwarm({ store, hasLeader, confirmRead, clock }, new AbortController().signal)
   const readRound = async (): Promise<Required<SwarmChanges>> => {
     const round: SwarmChanges[] = []
     while (round.at(-1)?.HasLeader === undefined) round.push((await lines.next()).value as SwarmChanges)
@@ -66,6 +70,15 @@ describe('the watch of a swarm', () => {
       first.Tasks.map(({ ID = '' }) => ID).filter((id) => !left.includes(id)),
     )
     assert.equal(Removed.length, 1)
+  })
+
+  it('calls no state current before the store has caught up with the leader', async () => {
+    await using manager = await TestManager.lead(1)
+    const caughtUp = Promise.withResolvers<void>()
+    const readRound = startWatch(manager, undefined, () => caughtUp.promise)
+    assert.equal((await readRound()).HasLeader, false)
+    caughtUp.resolve()
+    assert.equal((await readRound()).HasLeader, true)
   })
 
   it('keeps nothing for a slow reader about tasks that have come and gone', async () => {
