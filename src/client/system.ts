@@ -4,6 +4,7 @@ import type { DoctorReport } from '#model/monitoring/doctor-report.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { AuthConfig, BuildCache, ImageSummary } from '#model/engine-api/image.js'
 import type { EventMessage, SystemInfo, SystemVersion } from '#model/engine-api/system.js'
+import type { FollowedSites } from '#model/monitoring/followed-sites.js'
 import type { OpenPortsReport } from '#model/monitoring/open-ports.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { Site } from '#model/monitoring/site.js'
@@ -72,8 +73,16 @@ export class SystemClient {
     return this.client.json<Site[]>('GET', '/skep/v1/sites', { query, ...(signal && { signal }) })
   }
 
+  /** Not in Docker's API: as `sites`, again and again until the signal is aborted. */
+  async followSites(stack: string | undefined, signal: AbortSignal): Promise<AsyncIterable<FollowedSites>> {
+    return jsonLines(await this.client.send('GET', '/skep/v1/sites', { query: { stack, follow: true }, signal }))
+  }
+
   /** Not in Docker's API: the sites, versions, data and problems of one stack or of all. `doctor: false` examines no host. */
-  status(query: { stack?: string | undefined; doctor?: boolean } = {}, signal?: AbortSignal): Promise<StatusReport> {
+  status(
+    query: { stack?: string | undefined; doctor?: boolean; sites?: boolean } = {},
+    signal?: AbortSignal,
+  ): Promise<StatusReport> {
     return this.client.json<StatusReport>('GET', '/skep/v1/status', { query, ...(signal && { signal }) })
   }
 

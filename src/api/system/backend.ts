@@ -2,6 +2,7 @@ import type { DoctorReport } from '#model/monitoring/doctor-report.js'
 import type { PathState } from '#model/data/path-gap.js'
 import type { KeptDataUsage } from '#model/backups/kept-set.js'
 import type { SystemInfo, SystemVersion } from '#model/engine-api/system.js'
+import type { FollowedSites } from '#model/monitoring/followed-sites.js'
 import type { OpenPortsReport } from '#model/monitoring/open-ports.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { Site } from '#model/monitoring/site.js'
@@ -18,6 +19,13 @@ export interface Selection {
   seesProjects: boolean
 }
 
+export interface StatusOptions {
+  asksDoctor: boolean
+  /** With this, no site gets a request, and the stacks list none. */
+  skipsSites?: boolean
+  signal: AbortSignal
+}
+
 /** Needs of the system endpoints. */
 export interface SystemBackend {
   /** Information about the host and engine. The API adds the swarm's part. */
@@ -30,8 +38,10 @@ export interface SystemBackend {
   examine(signal: AbortSignal, selection: Selection): Promise<DoctorReport>
   /** Asks the routes and published ports of services, which only a manager knows, and of this host's Compose projects. */
   checkSites(signal: AbortSignal, selection: Selection): Promise<Site[]>
+  /** As `checkSites`, every few seconds and whenever the tasks of a stack change, until the signal is aborted. */
+  followSites(signal: AbortSignal, selection: Selection): AsyncIterable<FollowedSites>
   /** Without `asksDoctor`, the findings are only those of the sites. Throws `notFound` for a missing or hidden stack. */
-  readStatus(selection: Selection, options: { asksDoctor: boolean; signal: AbortSignal }): Promise<StatusReport>
+  readStatus(selection: Selection, options: StatusOptions): Promise<StatusReport>
   /** The ports that are open on this host and, on a manager, on all others. */
   listOpenPorts(signal: AbortSignal): Promise<OpenPortsReport>
   /** The swarm's problems, from this manager's copy of the store. Throws Docker's error on other hosts. */

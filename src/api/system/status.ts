@@ -16,10 +16,17 @@ export function selectionOf({ scope }: Exchange): Selection {
 /** Not in Docker's API. A client names no address: only the routes and ports of the services that it sees are asked. */
 export function statusRoutes({ system }: Pick<ApiDeps, 'system'>): Route[] {
   const select = (exchange: Exchange): Selection => ({ ...selectionOf(exchange), stack: exchange.query.text('stack') })
-  const sites: Handler = async (exchange) =>
-    exchange.json(200, await system.checkSites(exchange.signal, select(exchange)))
+  const sites: Handler = async (exchange) => {
+    const { query, signal } = exchange
+    if (!query.flag('follow')) return exchange.json(200, await system.checkSites(signal, select(exchange)))
+    exchange.startStream('application/x-ndjson')
+    for await (const line of system.followSites(signal, select(exchange)))
+      await exchange.write(`${JSON.stringify(line)}\n`)
+    exchange.end()
+  }
   const status: Handler = async (exchange) => {
-    const options = { asksDoctor: exchange.query.flag('doctor', true), signal: exchange.signal }
+    const { query, signal } = exchange
+    const options = { asksDoctor: query.flag('doctor', true), skipsSites: !query.flag('sites', true), signal }
     exchange.json(200, exchange.filter(await system.readStatus(select(exchange), options), filterStatus))
   }
   return [

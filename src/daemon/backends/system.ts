@@ -69,6 +69,7 @@ export function systemBackend(deps: SystemDeps): SystemBackend {
     metrics: deps.metrics,
     examine: (signal, selection) => deps.doctor.examineAll(signal, selection),
     checkSites: (signal, selection) => deps.sites.check(signal, selection),
+    followSites: (signal, selection) => deps.sites.follow(signal, selection),
     readStatus: deps.readStatus,
     listOpenPorts: deps.listOpenPorts,
     listProblems: () => deps.doctor.listProblems(),

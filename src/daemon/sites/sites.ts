@@ -13,6 +13,7 @@ import type { Container } from '#engine/containers/container.js'
 import { isDrillCopy } from '#manager/stacks/rules/seal.js'
 import { compareSingleAnswer } from '#manager/stacks/rules/site-answers.js'
 import type { ReadTx } from '#manager/store/store.js'
+import type { FollowedSites } from '#model/monitoring/followed-sites.js'
 import type { PortQuery, PortReply, Site } from '#model/monitoring/site.js'
 import { ask, canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -26,6 +27,7 @@ import type { HostParts } from '../host-parts.js'
 import { usualPorts } from '../http/visit.js'
 import { unchecked } from './verdicts.js'
 import { askContainerPort } from './container-port.js'
+import { followSites } from './follow-sites.js'
 import { listPortChecks } from './port-sites.js'
 import { groupByProject, listProjectChecks } from './project-sites.js'
 import { listRouteChecks } from './route-sites.js'
@@ -60,7 +62,24 @@ export class Sites {
 
   /** The sites of a stack whose last change has not worked yet are compared with their answers before it, as the judge does. */
   async check(signal: AbortSignal, selection: Selection): Promise<Site[]> {
-    const sites = await this.askAll(signal, selection, false)
+    return this.compareWithEarlier(await this.askAll(signal, selection, false))
+  }
+
+  /** As `check`, again and again until the signal is aborted. */
+  follow(signal: AbortSignal, selection: Selection): AsyncIterable<FollowedSites> {
+    const watchChanges = (onChange: (key: string) => void): Disposable | undefined =>
+      this.deps.swarm.membership?.manager?.store.watch((event) => {
+        if (event.table === 'service') onChange(event.object.spec.labels[stackLabel] ?? event.object.id)
+        if (event.table === 'task')
+          onChange(event.object.serviceAnnotations.labels[stackLabel] ?? event.object.serviceId)
+        return false
+      })
+    const listChecks = (): SiteCheck[] => this.listChecks(signal, selection, false)
+    const judge = (checked: readonly CheckedSite[]): Site[] => this.compareWithEarlier(excuseUnusedPorts(checked))
+    return followSites({ clock: this.deps.clock, listChecks, judge, watchChanges }, signal)
+  }
+
+  private compareWithEarlier(sites: Site[]): Site[] {
     const view = this.deps.swarm.membership?.manager?.store.view()
     if (!view) return sites
     const comparers = new Map<string, (site: Site) => Site>()
@@ -68,19 +87,24 @@ export class Sites {
     return sites.map((site) => (site.ServiceID && site.Stack ? comparerOf(site.Stack)(site) : site))
   }
 
-  private async askAll(signal: AbortSignal, selection: Selection, passesMaintenance: boolean): Promise<Site[]> {
-    const { swarm, parts, clock } = this.deps
+  private listChecks(signal: AbortSignal, selection: Selection, passesMaintenance: boolean): SiteCheck[] {
+    const { swarm, parts } = this.deps
     const view = swarm.membership?.manager?.store.view()
     const ofProjects = {
       networks: parts.networks,
       askContainer: (query: PortQuery) => this.askContainer(query, signal),
     }
-    const checks = [
+    return [
       ...(view ? this.listServiceChecks(view, selection, passesMaintenance, signal) : []),
       ...selectProjects(selection, parts.engine.all()).flatMap(([name, containers]) =>
         containers.flatMap((container) => listProjectChecks(ofProjects, name, container)),
       ),
     ]
+  }
+
+  private async askAll(signal: AbortSignal, selection: Selection, passesMaintenance: boolean): Promise<Site[]> {
+    const { clock } = this.deps
+    const checks = this.listChecks(signal, selection, passesMaintenance)
     const turns = new Semaphore(askedAtOnce)
     // Sites that hang hold up the others, so none is begun after this time.
     const untilMs = clock.monotonicMs() + answerWithinMs

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os'
-import type { Selection } from '#api/system/backend.js'
+import type { Selection, StatusOptions } from '#api/system/backend.js'
 import type { CopiesBackend } from '#api/volumes/copies-backend.js'
 import { rfc3339, withTimeout, type Clock } from '#base/clock.js'
 import { notFound, unavailable } from '#base/errors.js'
@@ -42,11 +42,6 @@ export interface StatusDeps {
   clock: Clock
 }
 
-interface Options {
-  asksDoctor: boolean
-  signal: AbortSignal
-}
-
 const catchUpMaxMs = 5_000
 
 /** A stack, a service outside of stacks, or a Compose project. */
@@ -59,7 +54,7 @@ interface Subject extends Pick<StackStatus, 'Name' | 'Kind'> {
  * Answers from this host's copy of the store, so also without a leader. Without `asksDoctor`, no host is examined, and the
  * findings are only those of the sites. Throws `notFound` for a stack that is missing or hidden.
  */
-export async function readStatus(deps: StatusDeps, wanted: Selection, options: Options): Promise<StatusReport> {
+export async function readStatus(deps: StatusDeps, wanted: Selection, options: StatusOptions): Promise<StatusReport> {
   const isCurrent = await catchUp(deps)
   const report = await readStore(deps, wanted, options)
   if (isCurrent) return report
@@ -78,7 +73,8 @@ async function catchUp({ swarm, clock }: StatusDeps): Promise<boolean> {
   )
 }
 
-async function readStore(deps: StatusDeps, wanted: Selection, { asksDoctor, signal }: Options): Promise<StatusReport> {
+async function readStore(deps: StatusDeps, wanted: Selection, options: StatusOptions): Promise<StatusReport> {
+  const { asksDoctor, skipsSites, signal } = options
   const manager = deps.swarm.membership?.manager
   const view = manager?.store.view()
   const Role = manager ? 'manager' : (await deps.swarm.isInSwarm()) ? 'member' : 'alone'
@@ -87,7 +83,7 @@ async function readStore(deps: StatusDeps, wanted: Selection, { asksDoctor, sign
     throw Role === 'member'
       ? unavailable(`${hostname()} is not a running manager, so it knows no stacks: run the command on a manager`)
       : notFound(`stack ${wanted.stack} not found: "skep status" lists all`)
-  const asked = deps.sites.check(signal, selection)
+  const asked = skipsSites ? Promise.resolve([]) : deps.sites.check(signal, selection)
   const foreseen = foresee(deps, view, subjects, asksDoctor)
   const [report, statuses] = await Promise.all([
     asksDoctor

@@ -15,6 +15,7 @@ import { ApiServer } from '#api/server.js'
 import type { SwarmBackend, SwarmInitOptions, SwarmJoinOptions } from '#api/swarm/backend.js'
 import { managerNeeded } from '#api/swarm/manager-needed.js'
 import type { SystemBackend } from '#api/system/backend.js'
+import { followSites } from '#daemon/sites/follow-sites.js'
 import type { VolumesBackend } from '#api/volumes/backend.js'
 import { unlessAborted } from '#base/abort.js'
 import { rfc3339 } from '#base/clock.js'
@@ -467,6 +468,11 @@ export class FakeSystem implements SystemBackend {
 
   async readStatus() {
     return this.status
+  }
+
+  followSites: SystemBackend['followSites'] = (signal) => {
+    const deps = { clock: systemClock, listChecks: () => [], judge: () => [], watchChanges: () => undefined }
+    return followSites(deps, signal)
   }
 
   async checkSites() {
