@@ -1,4 +1,5 @@
 import { binarySize } from '#base/byte-size.js'
+import { formatName } from '../format-name.js'
 
 /** `1 task`, `1,200 tasks`. */
 export function formatCount(count: number, noun: string): string {
@@ -23,9 +24,13 @@ export function formatDuration(ms: number): string {
   return seconds < 48 * 3600 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86_400)} days`
 }
 
-/** An image's name without its digest. */
-export function formatImage(image: string): string {
+export function withoutDigest(image: string): string {
   return image.replace(/@sha256:\w+$/, '')
+}
+
+/** An image's name without its digest, or its short id. */
+export function formatImage(image: string): string {
+  return formatName(withoutDigest(image))
 }
 
 /** Orders `web2` before `web10`. */

@@ -1,3 +1,4 @@
+import { accessLogPage } from './logs/access-log.js'
 import { logsPage } from './logs/logs.js'
 import { nodePage } from './nodes/node.js'
 import { nodesPage } from './nodes/nodes.js'
@@ -33,6 +34,7 @@ export const pages: readonly Page[] = [
   usagePage,
   timelinePage,
   logsPage,
+  accessLogPage,
   taskPage,
   containerPage,
 ]

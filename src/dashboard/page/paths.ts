@@ -19,6 +19,8 @@ export const paths = {
   volumes: '/volumes',
   usage: (query: Partial<Record<'hours' | 'service' | 'node', string>>): string =>
     `/usage?${new URLSearchParams(query).toString()}`,
+  accessLog: (query: Partial<Record<'stack' | 'service' | 'search', string>> = {}): string =>
+    `/logs/access?${new URLSearchParams(query).toString()}`.replace(/\?$/, ''),
   timeline: '/timeline',
   logs: (query: Partial<Record<'stack' | 'service' | 'task' | 'container' | 'search' | 'at', string>> = {}): string =>
     `/logs?${new URLSearchParams(query).toString()}`.replace(/\?$/, ''),

@@ -1,3 +1,4 @@
+import { accessLogOperations } from './operations/access-log.js'
 import { containerOperations } from './operations/container.js'
 import { logOperations } from './operations/logs.js'
 import { nodeOperations } from './operations/nodes.js'
@@ -20,6 +21,7 @@ export const operations = {
   ...stackOperations,
   ...restoreOperations,
   ...logOperations,
+  ...accessLogOperations,
   ...containerOperations,
   ...terminalOperations,
   ...nodeOperations,

@@ -4,6 +4,7 @@ import { joinWords } from '#base/words.js'
 import { autoscaleOfSpec } from '#client/service-updates.js'
 import { currentNameOf } from '#model/services/file-version.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { formatName } from '../format-name.js'
 import { encodeRedacted } from './redact.js'
 
 /** A field that differs. A side that lacks the field is absent. */
@@ -119,7 +120,7 @@ function nameField(keys: readonly string[]): string {
 }
 
 function formatValue(key: string, value: string | number | boolean): string {
-  if (typeof value !== 'number') return String(value).replace(/(sha256:\w{12})\w{52}$/, '$1')
+  if (typeof value !== 'number') return formatName(String(value))
   if (durationField.test(key)) return shortDuration(value)
   if (key.endsWith('Bytes')) return binarySize(value)
   return String(key === 'NanoCPUs' ? value / 1e9 : value)

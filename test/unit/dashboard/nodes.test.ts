@@ -9,13 +9,16 @@ import {
 } from '#dashboard/page/nodes/availability-steps.js'
 import { listNodeFindings, listSwarmFindings } from '#dashboard/page/nodes/node-findings.js'
 import { certificateHealth, routeHealth } from '#dashboard/page/routes/route-health.js'
+import type { ServerMessage } from '#dashboard/protocol.js'
+import type { ActivationPlan } from '#dashboard/server/operations/nodes.js'
 import type { VolumeMoveJson } from '#model/data/volume-move-json.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import type { HttpRouteStatus } from '#model/http/http-status.js'
 import { PageSocket, startDashboardServer } from '../../support/dashboard/dashboard-socket.js'
 import { FakeDaemon } from '../../support/api/fake-backends.js'
-import { startManagerDaemon } from '../../support/api/manager-daemon.js'
+import { serveManager, startManagerDaemon } from '../../support/api/manager-daemon.js'
+import { MoveFixture } from '../manager/data/moves/fixture.js'
 
 const nodeOf = (ID: string, Hostname: string): Node => ({ ID, Description: { Hostname } })
 const moveOf = (over: Partial<VolumeMoveJson>): VolumeMoveJson => ({
@@ -36,9 +39,12 @@ const moveOf = (over: Partial<VolumeMoveJson>): VolumeMoveJson => ({
   ...over,
 })
 
-async function readPlanId(page: PageSocket): Promise<string> {
-  return ((await page.start(1, 'node.planDrain', { id: 'n2' })) as { value: { ID: string } }).value.ID
+async function readPlanId(page: PageSocket, name = 'node.planDrain'): Promise<string> {
+  return ((await page.start(1, name, { id: 'n2' })) as { value: { ID: string } }).value.ID
 }
+
+const setAvailability = (page: PageSocket, availability: string, planId: string): Promise<ServerMessage> =>
+  page.start(2, 'node.setAvailability', { id: 'n2', availability, planId })
 
 describe("the dashboard's drain and activation", () => {
   it('change nothing but the availability', async () => {
@@ -47,9 +53,8 @@ describe("the dashboard's drain and activation", () => {
     const { meta, spec } = await daemon.control.getNode('n2')
     await daemon.control.updateNode('n2', meta.version, { ...spec, labels: { zone: 'a' } })
     const page = await PageSocket.open(server)
-    const planId = await readPlanId(page)
-    for (const [call, availability] of Object.entries({ 'node.drain': 'drain', 'node.activate': 'active' })) {
-      assert.equal((await page.start(1, call, { id: 'n2', planId })).type, 'end')
+    for (const [availability, plan] of Object.entries({ drain: 'node.planDrain', active: 'node.planActivation' })) {
+      assert.equal((await setAvailability(page, availability, await readPlanId(page, plan))).type, 'end')
       assert.deepEqual((await daemon.control.getNode('n2')).spec, { ...spec, labels: { zone: 'a' }, availability })
     }
   })
@@ -64,16 +69,16 @@ describe("the dashboard's drain and activation", () => {
       const present = await readPlanId(page)
       return present !== outdated && present
     })
-    assert.match(JSON.stringify(await page.start(2, 'node.drain', { id: 'n2', planId: outdated })), /read the new plan/)
+    assert.match(JSON.stringify(await setAvailability(page, 'drain', outdated)), /read the new plan/)
     assert.equal((await daemon.control.getNode('n2')).spec.availability, 'active')
-    assert.equal((await page.start(3, 'node.drain', { id: 'n2', planId })).type, 'end')
+    assert.equal((await setAvailability(page, 'drain', planId)).type, 'end')
   })
 
   it('are planned but refused by a read-only dashboard', async () => {
     await using daemon = await startManagerDaemon(2)
     await using server = await startDashboardServer(daemon.host, { readOnly: true })
     const page = await PageSocket.open(server)
-    assert.equal((await page.start(2, 'node.drain', { id: 'n2', planId: await readPlanId(page) })).type, 'error')
+    assert.equal((await setAvailability(page, 'drain', await readPlanId(page))).type, 'error')
     assert.equal((await daemon.control.getNode('n2')).spec.availability, 'active')
   })
 
@@ -90,12 +95,30 @@ describe("the dashboard's drain and activation", () => {
       Moves: [{ Volumes: ['data'], Services: ['db'], TargetID: 'n2', TargetName: 'h2', Problem: '' }],
       Tasks: [{ Service: 'big', Count: 1, Outcome: 'wait', Reason: 'no room' }],
       Left: { Data: [], IsComplete: true },
+      Arriving: [],
     })
     assert.deepEqual(steps[0], { tone: 'bad', text: 'big: stops 1 task, which cannot be scheduled elsewhere: no room' })
     assert.match(steps[1]?.text ?? '', /^data: moves 0B to h2/)
   })
 
-  it("name the drain's moves that an activation cancels, and follow those of the node alone", () => {
+  it("name the drain's moves that an activation cancels, and no move of a user or of another node", async () => {
+    await using swarm = await MoveFixture.start()
+    await using daemon = await serveManager(swarm.manager, swarm.control)
+    await using server = await startDashboardServer(daemon.host)
+    const page = await PageSocket.open(server)
+    const listWarnings = async (id: string): Promise<string[]> => {
+      const { value } = (await page.start(1, 'node.planActivation', { id })) as { value: ActivationPlan }
+      return describeActivation(value).flatMap(({ tone, text }) => (tone === 'warning' ? text : []))
+    }
+    await swarm.deploy('db')
+    await swarm.deploy('files', { volumes: ['files'], constraints: ['node.id!=n3'] })
+    await swarm.move('copy first')
+    await swarm.setAvailability('n1', 'drain')
+    assert.deepEqual(await listWarnings('n1'), ['Cancels the move of files from n1 to n2.'])
+    assert.deepEqual(await listWarnings('n2'), [])
+  })
+
+  it('follow the moves of the node alone', () => {
     const moves = [
       moveOf({}),
       moveOf({ Volumes: ['by-hand'], Cause: 'user', Phase: 'failed' }),
@@ -103,8 +126,6 @@ describe("the dashboard's drain and activation", () => {
       moveOf({ Volumes: ['other'], SourceID: 'n3' }),
     ]
     const node = nodeOf('n1', 'h1')
-    const cancelled = describeActivation(node, moves, []).filter(({ tone }) => tone === 'warning')
-    assert.deepEqual(cancelled, [{ tone: 'warning', text: 'Cancels the move of data from h1 to h2.' }])
     assert.deepEqual(
       describeProgress(node, moves, ['db waits']).map(({ tone }) => tone),
       ['warning', 'busy', 'bad', 'good'],

@@ -55,6 +55,7 @@ export function ActionDialog(props: ActionDialogProps): VNode {
   const [state, setState] = useState<{ isRunning?: boolean; error?: string }>({})
   const submit = (event: Event): void => {
     event.preventDefault()
+    if (state.isRunning) return
     setState({ isRunning: true })
     props.onConfirm().then(props.onClose, (thrown: unknown) => setState({ error: messageOf(thrown) }))
   }
@@ -72,7 +73,9 @@ export function ActionDialog(props: ActionDialogProps): VNode {
           <button
             type="submit"
             class={props.isDangerous ? 'danger' : 'primary'}
-            disabled={props.isDisabled || state.isRunning}
+            disabled={props.isDisabled}
+            // With `disabled`, the button would lose the keyboard's focus, which a refusal needs again.
+            aria-disabled={state.isRunning}
           >
             {props.confirmLabel}
           </button>

@@ -6,11 +6,10 @@ import type { ObjectFinding } from '#model/engine-api/swarm-changes.js'
 import { useCall } from '../live/hooks.js'
 import { findings, hasLeader, hasProblemSet } from '../live/state.js'
 import { withoutKeptProblems } from '../overview/problem-list.js'
-import { ProblemRow } from '../overview/problems.js'
+import { doctorPace, ProblemRow } from '../overview/problems.js'
 import { ErrorNote, Section } from './layout.js'
 import { Dot } from './status.js'
-
-const doctorEveryMs = 60_000
+import { Checked } from './time.js'
 
 interface DoctorFindingsProps {
   title: string
@@ -24,15 +23,18 @@ export function DoctorFindings({ title, select, isOptional }: DoctorFindingsProp
   const [round, setRound] = useState(0)
   const faults = findings.value.filter(({ ServiceID }) => ServiceID === undefined).length
   const version = `${round} ${hasLeader.value} ${faults}`
-  const { value: report, error } = useCall('state.doctor', undefined, { everyMs: doctorEveryMs, version })
+  const { value: report, atMs, error } = useCall('state.doctor', undefined, { ...doctorPace, version })
   const all = select(findings.value, report && hasProblemSet.value ? withoutKeptProblems(report) : report)
   const passed = all.filter(({ Level }) => Level === 'ok')
   if (isOptional && passed.length === all.length) return null
   const withoutFindings = report || error ? 'No results.' : 'Checking the hosts…'
   const again = (
-    <button type="button" class="quiet" onClick={() => setRound(round + 1)}>
-      Check again
-    </button>
+    <>
+      <Checked at={atMs} />
+      <button type="button" class="quiet" onClick={() => setRound(round + 1)}>
+        Check again
+      </button>
+    </>
   )
   return (
     <Section title={title} aside={again}>

@@ -34,6 +34,15 @@ export function Time({ at }: { at: string | number | undefined }): VNode | null 
   )
 }
 
+/** `checked 5 s ago`. Draws nothing before the first check. */
+export function Checked({ at }: { at: string | number | undefined }): VNode | null {
+  return at === undefined ? null : (
+    <span>
+      checked <Time at={at} />
+    </span>
+  )
+}
+
 /** `29 Dec, 03:12`, in the browser's time zone. */
 export function formatMinute(at: string | number): string {
   return new Date(at).toLocaleString('en-GB', { day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' })

@@ -28,8 +28,17 @@ export const hasProblemSet = signal(false)
 export const containers = signal<readonly ContainerSummary[]>([])
 
 export const hasLeader = signal(true)
+/**
+ * Whether the page keeps its last state, because the manager that it has reached anew may know less. One that has just
+ * started passes through the stacks of the past, and only a leader can tell it that it has caught up.
+ */
+export const keepsLastState = signal(false)
 /** When the state was last known to be current. */
 export const currentAtMs = signal<number | undefined>(undefined)
+
+const containerStates = computed(() => containers.value.map(({ Id, State }) => `${Id} ${State}`).join())
+/** Gets a new value whenever something changes that a check may depend on. */
+export const changeMark = computed(() => [nodes, services, tasks, findings, containerStates].map(({ value }) => value))
 
 /** The key of tasks without a node is empty. */
 export const tasksByNode = groupTasks((task) => task.NodeID ?? '')
@@ -71,16 +80,19 @@ export function followState(): void {
   let round: SwarmChanges[] = []
   const finishRound = (isCurrent: boolean): void => {
     const isFirst = nextHost !== undefined
+    hasLeader.value = isCurrent
+    daemonError.value = undefined
+    keepsLastState.value = isFirst && !isCurrent && host.value?.isManager === true && currentAtMs.value !== undefined
+    // The lines stay in `round`, and are applied with the first ones that are current.
+    if (keepsLastState.value) return
     applyRound(nodes, round, 'Nodes', isFirst)
     applyRound(services, round, 'Services', isFirst)
     applyRound(tasks, round, 'Tasks', isFirst)
-    const found = round.at(-1)?.Findings
+    const found = round.findLast(({ Findings }) => Findings)?.Findings
     if (found || isFirst) findings.value = found ?? []
     hasProblemSet.value = round.at(-1)?.HasProblemSet ?? false
     if (nextHost?.isManager) containers.value = []
     if (nextHost) host.value = nextHost
-    hasLeader.value = isCurrent
-    daemonError.value = undefined
     if (isCurrent) currentAtMs.value = readNowMs()
     nextHost = undefined
     round = []
@@ -115,8 +127,8 @@ function applyRound<Key extends 'Nodes' | 'Services' | 'Tasks'>(
   replacesAll: boolean,
 ): void {
   const changed = round.flatMap((line) => (line[key] as NonNullable<SwarmChanges[Key]>[number][]) ?? [])
-  const removed = round.flatMap(({ Removed = [] }) => Removed).filter((id) => target.value.has(id))
-  if (!replacesAll && changed.length + removed.length === 0) return
+  const removed = round.flatMap(({ Removed = [] }) => Removed)
+  if (!replacesAll && changed.length === 0 && !removed.some((id) => target.value.has(id))) return
   const next = new Map(replacesAll ? [] : target.value)
   for (const object of changed) next.set(object.ID ?? '', object)
   for (const id of removed) next.delete(id)

@@ -1,6 +1,7 @@
 import type { VNode } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { formatCount } from '../format.js'
+import { AccessLogHint } from './access-log-links.js'
 import type { LogWindow } from './log-buffer.js'
 import { LogNote, LogRows, momentPath, type RowOptions } from './log-rows.js'
 import { resolveSelection } from './selection.js'
@@ -70,7 +71,8 @@ export function LiveLog(options: RowOptions): VNode {
         {start === 0 && live && (search || mayHaveRemovedTasks || dropped > 0 || entries.length >= tail) && (
           <LogNote>
             {dropped > 0 ? 'Earlier lines are omitted.' : `${search ? 'Searched' : 'Showing'} ${scope}.`}{' '}
-            {mayHaveRemovedTasks && 'Earlier lines include removed tasks. '}
+            {mayHaveRemovedTasks &&
+              (search ? 'That includes removed tasks. ' : 'Earlier lines include removed tasks. ')}
             <a href={momentPath(selection, oldest?.time ?? new Date().toISOString(), search)}>
               {search ? 'Search earlier lines' : 'Show earlier lines'}
             </a>
@@ -80,6 +82,7 @@ export function LiveLog(options: RowOptions): VNode {
         {entries.length === 0 && !error && (
           <p class="log-empty muted">
             {!live ? 'Reading…' : search ? 'No line matches.' : 'No lines yet. New ones appear here.'}
+            {live && search && <AccessLogHint selection={selection} search={search} />}
           </p>
         )}
       </div>

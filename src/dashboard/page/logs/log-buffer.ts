@@ -14,9 +14,12 @@ export interface LogWindow {
 export class LogBuffer {
   /** Replaced by each batch, never changed. */
   window: LogWindow = { entries: [], dropped: 0 }
+  /** Whether no batch has arrived yet. */
+  isNew = true
   private readonly positions = new Map<string, StreamPosition>()
 
   add(batch: LogBatch): void {
+    this.isNew = false
     for (const position of batch.positions) this.positions.set(position.origin + position.stream, position)
     if (batch.entries.length === 0) return
     const all = [...this.window.entries, ...batch.entries]

@@ -1,6 +1,6 @@
 import './logs.css'
 import type { VNode } from 'preact'
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useRef, useState } from 'preact/hooks'
 import { groupBy } from '#base/group.js'
 import { stackOf, type Health } from '#model/monitoring/health.js'
 import { Empty, PageHeader } from '../components/layout.js'
@@ -11,14 +11,14 @@ import { containerHealth, containerName, serviceName } from '../live/objects.js'
 import { containers, healthByService, host, services } from '../live/state.js'
 import type { Page, PageProps } from '../page.js'
 import { paths } from '../paths.js'
-import { currentUrl, navigate } from '../router.js'
+import { navigate } from '../router.js'
+import { AccessLogButton } from './access-log-links.js'
 import { LiveLog } from './live-log.js'
 import { MomentLog } from './moment-log.js'
+import { SearchField } from './search-field.js'
 import { resolveSelection, selectionKinds, type Selection } from './selection.js'
 
 export const logsPage: Page = { path: paths.logs(), navigation: 'Logs', component: Logs }
-
-const typingPauseMs = 300
 
 /** A stack with its services, the services outside of stacks, or the containers. */
 interface SubjectGroup {
@@ -56,6 +56,7 @@ function Logs({ query }: PageProps): VNode {
       >
         <SearchField search={search} />
         <SubjectMenu selection={selection} name={name} search={search} />
+        <AccessLogButton selection={selection} search={search} />
         <label class="row logs-raw">
           <input type="checkbox" checked={isRaw} onChange={() => setRaw(!isRaw)} />
           Raw JSON
@@ -74,38 +75,6 @@ function Logs({ query }: PageProps): VNode {
         <LiveLog key={key} {...options} />
       )}
     </div>
-  )
-}
-
-function SearchField({ search }: { search: string }): VNode {
-  const [typed, setTyped] = useState(search)
-  const known = useRef(search)
-  // Only a search from elsewhere, such as the back button, replaces the text: the user may have typed on since.
-  useLayoutEffect(() => {
-    if (search !== known.current) setTyped(search)
-    known.current = search
-  }, [search])
-  useEffect(() => {
-    if (typed === search) return undefined
-    const timer = setTimeout(() => {
-      const url = new URL(currentUrl.value)
-      if (typed) url.searchParams.set('search', typed)
-      else url.searchParams.delete('search')
-      known.current = typed
-      navigate(url.href, { replace: true })
-    }, typingPauseMs)
-    return () => clearTimeout(timer)
-  }, [typed, search])
-  return (
-    <input
-      class="logs-search"
-      type="search"
-      aria-label="Search the lines"
-      placeholder="Search the lines"
-      spellcheck={false}
-      value={typed}
-      onInput={(event) => setTyped(event.currentTarget.value)}
-    />
   )
 }
 
@@ -143,7 +112,13 @@ function Subjects(): VNode {
   const command = host.value?.isManager ? 'skep service create --name web nginx' : 'skep run -d nginx'
   return (
     <>
-      <PageHeader title="Logs" summary={groups.length > 0 && 'Choose a log to follow.'} />
+      <PageHeader title="Logs" summary={groups.length > 0 && 'Choose a log to follow.'}>
+        {host.value?.isManager && (
+          <a class="button" href={paths.accessLog()}>
+            Access log
+          </a>
+        )}
+      </PageHeader>
       {groups.length === 0 && (
         <Empty title="No logs yet" command={command}>
           Start something, and it appears here.

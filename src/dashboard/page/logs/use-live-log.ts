@@ -21,7 +21,13 @@ export function useLiveLog({ source, hasEnded }: ResolvedSelection, search: stri
     const exists = (origin: string): boolean =>
       'container' in source || source.tasks.includes(origin) || tasks.peek().size === 0 || tasks.peek().has(origin)
     const stop = followStream('logs.follow', {
-      getInput: () => ({ source, search, tail, positions: buffer.listPositions(exists) }),
+      getInput: () => ({
+        source,
+        search,
+        tail,
+        positions: buffer.listPositions(exists),
+        removed: search !== '' && buffer.isNew,
+      }),
       onItem(batch) {
         buffer.add(batch)
         setLog({ window: buffer.window })

@@ -5,13 +5,12 @@ import {
   describePlannedTasks,
   isImpossibleMove,
   moveActivity,
-  moveHasEnded,
   moveName,
-  type DrainPlanJson,
   type VolumeMoveJson,
 } from '#model/data/volume-move-json.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import type { Tone } from '#model/monitoring/health.js'
+import type { ActivationPlan, DrainPlan } from '../../server/operations/nodes.js'
 import { nodeName } from '../live/objects.js'
 
 /** A line of a plan, or of its progress. */
@@ -30,8 +29,9 @@ export function formatCommand(node: Node, all: Iterable<Node>, availability: 'ac
 }
 
 /** The faults first. */
-export function describeDrain({ Moves, Tasks, Left, Warnings = [] }: DrainPlanJson): Step[] {
+export function describeDrain({ Moves, Tasks, Left, Arriving, Warnings = [] }: Omit<DrainPlan, 'ID'>): Step[] {
   const steps = [
+    ...Arriving.map((move): Step => ({ tone: 'bad', text: `Breaks off ${moveName(move)}, which is under way.` })),
     ...Warnings.map((text): Step => ({ tone: 'warning', text })),
     ...describeLeftData(Left, 'the node').map((text): Step => ({ tone: 'warning', text })),
     ...Moves.map((move): Step => ({ tone: isImpossibleMove(move) ? 'bad' : 'busy', text: describePlannedMove(move) })),
@@ -42,24 +42,19 @@ export function describeDrain({ Moves, Tasks, Left, Warnings = [] }: DrainPlanJs
       }),
     ),
   ].sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'))
-  const rest = `${Moves.length === 0 ? 'No volume moves. ' : ''}The node gets no new tasks until it is activated.`
+  const rest = `${Moves.length + Arriving.length === 0 ? 'No volume moves. ' : ''}The node gets no new tasks until it is activated.`
   return [...steps, { tone: 'idle', text: rest }]
 }
 
-/** `warnings` are those of the node, about tasks that wait for it. */
-export function describeActivation(node: Node, moves: readonly VolumeMoveJson[], warnings: readonly string[]): Step[] {
-  const isDown = node.Status?.State === 'down'
-  const cancelled = moves.filter(
-    (move) => move.SourceID === node.ID && move.Cause === 'drain' && move.Phase !== 'switched' && !moveHasEnded(move),
-  )
+export function describeActivation({ IsDown, Cancelled, IsAwaited }: Omit<ActivationPlan, 'ID'>): Step[] {
   const steps: (Step | false)[] = [
-    isDown && { tone: 'bad', text: 'The node is down, and gets no tasks until it is back.' },
-    ...cancelled.map((move): Step => ({ tone: 'warning', text: `Cancels ${moveName(move)}.` })),
+    IsDown && { tone: 'bad', text: 'The node is down, and gets no tasks until it is back.' },
+    ...Cancelled.map((move): Step => ({ tone: 'warning', text: `Cancels ${moveName(move)}.` })),
     {
       tone: 'good',
       text: 'The node takes new tasks, waiting tasks that fit, and one task of each global service that fits.',
     },
-    warnings.length > 0 && { tone: 'good', text: 'The tasks that wait for its volumes can start again.' },
+    IsAwaited && { tone: 'good', text: 'The tasks that wait for its volumes can start again.' },
     { tone: 'idle', text: 'Tasks and volumes that have left stay on their new nodes, unless the swarm is rebalanced.' },
   ]
   return steps.filter((step) => step !== false)

@@ -5,7 +5,7 @@ import { ActionDialog } from '../components/dialog.js'
 import { ErrorNote, Section } from '../components/layout.js'
 import { Dot } from '../components/status.js'
 import { call } from '../live/connection.js'
-import { useCall } from '../live/hooks.js'
+import { useCall, type CallState } from '../live/hooks.js'
 import { nodeName } from '../live/objects.js'
 import { isAdmin } from '../live/rights.js'
 import { hasLeader, nodes } from '../live/state.js'
@@ -42,50 +42,60 @@ export function AvailabilityButtons({ node }: { node: Node }): VNode | null {
   )
 }
 
-function DrainDialog({ node, onClose }: DialogProps): VNode {
-  const id = node.ID ?? ''
+function DrainDialog(props: DialogProps): VNode {
   const [attempts, setAttempts] = useState(0)
-  const { value: plan, error } = useCall('node.planDrain', { id }, { version: attempts })
+  const plan = useCall('node.planDrain', { id: props.node.ID ?? '' }, { version: attempts })
+  const steps = plan.value && describeDrain(plan.value)
+  return (
+    <PlanDialog {...props} availability="drain" plan={plan} steps={steps} onRefused={() => setAttempts(attempts + 1)} />
+  )
+}
+
+function ActivateDialog(props: DialogProps): VNode {
+  const [attempts, setAttempts] = useState(0)
+  const plan = useCall('node.planActivation', { id: props.node.ID ?? '' }, { version: attempts })
+  const steps = plan.value && describeActivation(plan.value)
+  return (
+    <PlanDialog
+      {...props}
+      availability="active"
+      plan={plan}
+      steps={steps}
+      onRefused={() => setAttempts(attempts + 1)}
+    />
+  )
+}
+
+interface PlanDialogProps extends DialogProps {
+  availability: 'drain' | 'active'
+  plan: CallState<{ ID: string }>
+  steps: readonly Step[] | undefined
+  onRefused(): void
+}
+
+/** Applies the plan that it shows, and no other. */
+function PlanDialog({ node, availability, plan: { value, error }, steps, onRefused, onClose }: PlanDialogProps): VNode {
+  const label = availability === 'drain' ? 'Drain' : 'Activate'
   const confirm = async (): Promise<void> => {
     try {
-      await call('node.drain', { id, planId: plan?.ID ?? '' })
+      await call('node.setAvailability', { id: node.ID ?? '', availability, planId: value?.ID ?? '' })
     } catch (thrown) {
-      setAttempts(attempts + 1)
+      onRefused()
       throw thrown
     }
   }
   return (
     <ActionDialog
-      title={`Drain ${nodeName(node)}?`}
-      command={formatCommand(node, nodes.value.values(), 'drain')}
-      confirmLabel="Drain"
-      isDangerous
-      isDisabled={!plan}
+      title={`${label} ${nodeName(node)}?`}
+      command={formatCommand(node, nodes.value.values(), availability)}
+      confirmLabel={label}
+      isDangerous={availability === 'drain'}
+      isDisabled={!value || error !== undefined}
       onConfirm={confirm}
       onClose={onClose}
     >
-      {plan ? <Steps steps={describeDrain(plan)} /> : error === undefined && <p class="muted">Planning…</p>}
+      {error === undefined && (steps ? <Steps steps={steps} /> : <p class="muted">Planning…</p>)}
       <ErrorNote error={error} />
-    </ActionDialog>
-  )
-}
-
-function ActivateDialog({ node, onClose }: DialogProps): VNode {
-  const id = node.ID ?? ''
-  const moves = useCall('volumes.moves', undefined)
-  const warnings = useCall('node.warnings', { id })
-  const isKnown = [moves, warnings].every(({ value, error }) => value !== undefined || error !== undefined)
-  return (
-    <ActionDialog
-      title={`Activate ${nodeName(node)}?`}
-      command={formatCommand(node, nodes.value.values(), 'active')}
-      confirmLabel="Activate"
-      isDisabled={!isKnown}
-      onConfirm={() => call('node.activate', { id })}
-      onClose={onClose}
-    >
-      <Steps steps={describeActivation(node, moves.value ?? [], warnings.value ?? [])} />
-      <ErrorNote error={moves.error ?? warnings.error} />
     </ActionDialog>
   )
 }

@@ -11,6 +11,7 @@ import type { Page, PageProps } from '../page.js'
 import { paths } from '../paths.js'
 import { AvailabilityButtons, DrainProgress } from './availability.js'
 import { listNodeFindings } from './node-findings.js'
+import { NodeLosses } from './node-losses.js'
 import { NodeTasks } from './node-tasks.js'
 import { NodeUsage } from './node-usage.js'
 
@@ -41,6 +42,7 @@ function NodePage({ reference }: PageProps): VNode {
       </PageHeader>
       <DoctorFindings title="Doctor" select={(live, report) => listNodeFindings(id, live, report)} />
       {(isInTrouble || node.Spec?.Availability !== 'active') && <DrainProgress node={node} />}
+      <NodeLosses node={node} />
       <NodeUsage nodeId={id} />
       <NodeTasks node={node} />
       <Section title="Details">

@@ -3,6 +3,7 @@ import type { VNode } from 'preact'
 import { countTasks } from '#model/monitoring/health.js'
 import { PageHeader } from '../components/layout.js'
 import { formatCount } from '../format.js'
+import { useSites } from '../live/sites.js'
 import { containers, healthByService, host, nodes, services } from '../live/state.js'
 import type { Page } from '../page.js'
 import { paths } from '../paths.js'
@@ -10,18 +11,17 @@ import { Containers } from './containers.js'
 import { NodeColumns } from './node-columns.js'
 import { Problems } from './problems.js'
 import { Stacks } from './stacks.js'
-import { useStatus } from './use-status.js'
 
 export const overviewPage: Page = { path: paths.overview, navigation: 'Overview', component: Overview }
 
 function Overview(): VNode {
   const isManager = host.value?.isManager
-  const status = useStatus()
+  const sites = useSites()
   return (
     <>
       <PageHeader title="Overview" summary={isManager ? <SwarmSummary /> : <HostSummary />} />
-      <Problems {...status} />
-      <Stacks {...status} />
+      <Problems {...sites} />
+      <Stacks {...sites} />
       {isManager ? <NodeColumns /> : <Containers />}
     </>
   )

@@ -4,36 +4,33 @@ import { useState } from 'preact/hooks'
 import type { DoctorReport } from '#model/monitoring/doctor-report.js'
 import { problemKindOf } from '#model/monitoring/problem-codes.js'
 import { familyByCheck } from '#model/monitoring/problem-families.js'
-import type { StatusReport } from '#model/monitoring/status-report.js'
 import { Dot } from '../components/status.js'
-import { Since } from '../components/time.js'
+import { Checked, Since } from '../components/time.js'
 import { formatCount } from '../format.js'
 import { reachesDaemon } from '../live/connection.js'
-import { useCall, type CallState } from '../live/hooks.js'
+import { useCall } from '../live/hooks.js'
+import type { LiveSites } from '../live/sites.js'
 import { containers, findings, hasLeader, hasProblemSet, healthByService, host, services } from '../live/state.js'
 import { paths } from '../paths.js'
 import { listProblems, type Problem } from './problem-list.js'
 import { hasLogsToShow } from './problem-list.js'
 
 /** The doctor asks every node, so it runs rarely. */
-const doctorEveryMs = 60_000
+export const doctorPace = { everyMs: 60_000, afterChangeMs: 15_000 }
 const shownAtFirst = 6
 
-/** Kept while other pages are open, so that the list is whole at once on the way back. */
-let lastReport: DoctorReport | undefined
-
-export function Problems(status: CallState<StatusReport>): VNode {
+export function Problems(sites: LiveSites): VNode {
   const [showsAll, setShowsAll] = useState(false)
   const isManager = host.value?.isManager ?? false
   const version = `${isManager} ${hasLeader.value}`
-  const doctor = useCall('state.doctor', undefined, { everyMs: doctorEveryMs, version, skip: hasProblemSet.value })
-  lastReport = hasProblemSet.value ? undefined : (doctor.value ?? lastReport)
+  const doctor = useCall('state.doctor', undefined, { ...doctorPace, version, skip: hasProblemSet.value })
+  const report = hasProblemSet.value ? undefined : doctor.value
   const problems = listProblems({
     findings: findings.value,
     services: services.value,
     containers: containers.value,
-    report: lastReport,
-    ofSites: status.value?.Findings ?? [],
+    report,
+    ofSites: sites.findings,
     isManager,
   })
   const shown = showsAll ? problems : problems.slice(0, shownAtFirst)
@@ -43,7 +40,14 @@ export function Problems(status: CallState<StatusReport>): VNode {
         {shown.map((problem) => (
           <ProblemRow key={problem.Message} {...problem} />
         ))}
-        {problems.length === 0 && <NoProblemRow doubt={findDoubt(doctor.error) ?? findSiteDoubt(status)} />}
+        {problems.length === 0 && <NoProblemRow doubt={findDoubt(report, doctor.error) ?? findSiteDoubt(sites)} />}
+        {report && (
+          <li class="problem problem-remedy">
+            <span>
+              The host was <Checked at={doctor.atMs} />.
+            </span>
+          </li>
+        )}
       </ul>
       {problems.length > shown.length && (
         <button type="button" class="quiet show-more" onClick={() => setShowsAll(true)}>
@@ -90,11 +94,11 @@ export function ProblemRow(problem: Problem): VNode {
 }
 
 /** Why an empty list of problems does not prove that all is well. */
-function findDoubt(doctorError: string | undefined): string | undefined {
+function findDoubt(report: DoctorReport | undefined, doctorError: string | undefined): string | undefined {
   if (!hasLeader.value || !reachesDaemon.value) return 'This page is not live.'
   if (!hasProblemSet.value) {
     if (doctorError !== undefined) return `The hosts cannot be checked. ${asSentence(doctorError)}`
-    return lastReport ? undefined : 'Disks, certificates and backups are being checked.'
+    return report ? undefined : 'Disks, certificates and backups are being checked.'
   }
   const unsettled = [...healthByService.value.values()].filter(
     ({ tone, running, desired }) => tone !== 'idle' && running < desired,
@@ -104,12 +108,15 @@ function findDoubt(doctorError: string | undefined): string | undefined {
     : undefined
 }
 
-function findSiteDoubt({ value, error }: CallState<StatusReport>): string | undefined {
-  if (!value || error !== undefined)
-    return error === undefined ? 'The sites are being checked.' : 'The sites were not checked.'
-  const sites = value.Stacks.flatMap(({ Sites }) => Sites)
+function findSiteDoubt({ sites, isOld, error }: LiveSites): string | undefined {
+  if (error !== undefined) return `The sites cannot be checked. ${asSentence(error)}`
+  const checking = 'The sites are being checked.'
+  if (!sites || isOld) return checking
   const { length } = sites.filter(({ State }) => ['fails', 'maintenance', 'pending', 'stopped'].includes(State))
-  return length > 0 ? `Visitors cannot use ${formatCount(length, 'site')} now.` : undefined
+  if (length > 0) return `Visitors cannot use ${formatCount(length, 'site')} now.`
+  const overdue = sites.filter(({ WaitsSince }) => WaitsSince).length
+  if (overdue > 0) return `${formatCount(overdue, 'site')} ${overdue === 1 ? 'has' : 'have'} not answered yet.`
+  return sites.every(({ CheckedAt }) => CheckedAt) ? undefined : checking
 }
 
 function NoProblemRow({ doubt }: { doubt: string | undefined }): VNode {

@@ -1,51 +1,73 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { groupBy } from '#base/group.js'
+import type { FollowedSite } from '#model/monitoring/followed-sites.js'
 import { stackHealth, stackOf, type Health } from '#model/monitoring/health.js'
-import { hasFailingSite, type StackStatus, type StatusReport } from '#model/monitoring/status-report.js'
+import type { StackStatus } from '#model/monitoring/status-report.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
 import { Empty, ErrorNote, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { Table, type Column } from '../components/table.js'
+import { Checked } from '../components/time.js'
 import { compareNames, formatCount } from '../format.js'
-import { useCall, type CallState } from '../live/hooks.js'
+import { useCall } from '../live/hooks.js'
 import { serviceName } from '../live/objects.js'
+import { withSites, type LiveSites } from '../live/sites.js'
 import { findings, healthByService, host, services } from '../live/state.js'
 import { paths } from '../paths.js'
 import { DeploymentLines } from '../stacks/deployment.js'
-import { DataCell, SitesCell, VersionCell } from './status-cells.js'
+import { SiteLines } from './sites.js'
+import { DataCell, VersionCell } from './status-cells.js'
+import { useStatus } from './use-status.js'
 
 const shownAtFirst = 12
 /** The live state has the services, but not a stack's source and hold. */
 const detailsEveryMs = 10_000
 
-/** The name and health are live, and the rest is from the last round. */
+/** The name, health and sites are live, and the rest is from the last round. */
 interface Row extends Pick<StackStatus, 'Name' | 'Kind'> {
   health?: Health | undefined
   status?: StackStatus | undefined
   details?: StackJson | undefined
+  sites?: FollowedSite[] | undefined
 }
 
 const keyOf = ({ Kind, Name }: Row): string => `${Kind} ${Name}`
 
-const columns: readonly Column<Row>[] = [
+function keyOfSite({ Stack, Service, ServiceID }: FollowedSite): string {
+  if (Stack === undefined) return keyOf({ Kind: 'service', Name: Service })
+  return keyOf({ Kind: ServiceID === undefined ? 'project' : 'stack', Name: Stack })
+}
+
+const listColumns = (isOld: boolean): Column<Row>[] => [
   { title: 'Name', render: (row) => <NameCell {...row} /> },
-  { title: 'Sites', render: ({ status }) => status && <SitesCell {...status} /> },
+  { title: 'Sites', render: ({ sites }) => sites && <SiteLines sites={sites} isOld={isOld} /> },
   { title: 'Version', render: ({ status }) => status && <VersionCell {...status} /> },
   { title: 'Data', render: ({ status }) => status && <DataCell {...status} /> },
 ]
 
 /** The stacks, the services outside of them, and the host's Compose projects, as `skep status` shows them. */
-export function Stacks({ value: report, error }: CallState<StatusReport>): VNode | null {
+export function Stacks({ sites, isOld }: LiveSites): VNode | null {
+  const { value: report, atMs, error } = useStatus()
   const [shown, setShown] = useState(shownAtFirst)
   const isManager = host.value?.isManager ?? false
   const options = { everyMs: detailsEveryMs, version: services.value.size, skip: !isManager }
   const { value: listed = [] } = useCall('stack.list', undefined, options)
-  const rows = listRows(report?.Stacks ?? [], listed)
+  const rows = listRows(report?.Stacks ?? [], listed, sites)
   if (!isManager && rows.length === 0) return null
   const title = isManager ? 'Stacks' : 'Compose projects'
   return (
-    <Section title={title}>
+    <Section
+      title={title}
+      aside={
+        rows.length > 0 &&
+        atMs !== undefined && (
+          <span>
+            Versions and data <Checked at={atMs} />
+          </span>
+        )
+      }
+    >
       {rows.length === 0 ? (
         <Empty title="No services yet" command="skep deploy">
           Deploy a Compose project from its directory, and it appears here.
@@ -56,7 +78,7 @@ export function Stacks({ value: report, error }: CallState<StatusReport>): VNode
           <Table
             isStacked
             label="Sites, versions and data"
-            columns={columns}
+            columns={listColumns(isOld)}
             rows={rows.slice(0, shown)}
             keyOf={keyOf}
           />
@@ -72,7 +94,11 @@ export function Stacks({ value: report, error }: CallState<StatusReport>): VNode
 }
 
 /** Stacks with problems come first. */
-function listRows(statuses: readonly StackStatus[], listed: readonly StackJson[]): Row[] {
+function listRows(
+  statuses: readonly StackStatus[],
+  listed: readonly StackJson[],
+  allSites: readonly FollowedSite[] | undefined,
+): Row[] {
   const live = [...services.value].flatMap(([id, service]) => {
     const health = healthByService.value.get(id)
     return health ? [{ ...health, name: serviceName(service), stack: stackOf(service) }] : []
@@ -82,6 +108,7 @@ function listRows(statuses: readonly StackStatus[], listed: readonly StackJson[]
   for (const { Name, Source } of listed) if (Source && !byStack.has(Name)) byStack.set(Name, [])
   const details = new Map(listed.map((stack) => [stack.Name, stack]))
   const known = new Map(statuses.map((status) => [keyOf(status), status]))
+  const sitesByRow = allSites && groupBy(allSites, keyOfSite)
   const rows = [...byStack]
     .flatMap(([Name, own]): Row[] => {
       if (Name === '') return own.map((health) => ({ Name: health.name, Kind: 'service', health }))
@@ -89,15 +116,12 @@ function listRows(statuses: readonly StackStatus[], listed: readonly StackJson[]
       return [{ Name, Kind: 'stack', health, details: details.get(Name) }]
     })
     .concat(statuses.filter(({ Kind }) => Kind === 'project'))
-    .map((row) => withStatus(row, known.get(keyOf(row))))
+    .map((row): Row => {
+      const sites = sitesByRow && (sitesByRow.get(keyOf(row)) ?? [])
+      return { ...row, sites, status: known.get(keyOf(row)), health: withSites(row.health, sites) }
+    })
   const rankOf = ({ health }: Row): number => (health?.tone === 'bad' ? 0 : health?.tone === 'warning' ? 1 : 2)
   return rows.sort((a, b) => rankOf(a) - rankOf(b) || compareNames(a.Name, b.Name))
-}
-
-/** Running tasks do not make a stack look well while a site fails. */
-function withStatus(row: Row, status: StackStatus | undefined): Row {
-  const isWorse = status && hasFailingSite(status) && row.health?.tone !== 'bad'
-  return { ...row, status, health: isWorse ? { tone: 'bad', label: 'a site fails' } : row.health }
 }
 
 function NameCell({ Name, Kind, health, status, details }: Row): VNode {

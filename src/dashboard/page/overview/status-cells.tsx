@@ -3,7 +3,6 @@ import { describeBackups } from '#model/backups/backup-summary.js'
 import { describeUndo } from '#model/backups/undo-summary.js'
 import { losesEverything } from '#model/data/protection.js'
 import type { Tone } from '#model/monitoring/health.js'
-import { describeSiteState, siteName, type Site, type SiteState } from '#model/monitoring/site.js'
 import {
   describeCommit,
   describeNewestCopy,
@@ -12,60 +11,38 @@ import {
   type StackStatus,
 } from '#model/monitoring/status-report.js'
 import { withoutStack } from '#model/stacks/revision-text.js'
+import { formatName } from '../../format-name.js'
 import { readNowMs, Since } from '../components/time.js'
 
 const shownMax = 5
 
-const siteTones: Record<SiteState, Tone> = {
-  fails: 'bad',
-  maintenance: 'warning',
-  pending: 'busy',
-  stopped: 'idle',
-  unchecked: 'idle',
-  asleep: 'idle',
-  answers: 'good',
-}
-
-interface Line {
+export interface Line {
   tone: Tone
   name: VNode | string
   note: string
+  /** When it was checked. */
+  age?: VNode
   title?: string
 }
 
 /** If there are too many, those that need attention are shown. */
-function Lines({ lines }: { lines: readonly Line[] }): VNode {
+export function Lines({ lines }: { lines: readonly Line[] }): VNode {
   if (lines.length === 0) return <span class="muted">–</span>
   const rankOf = ({ tone }: Line): number => (tone === 'bad' ? 0 : tone === 'warning' ? 1 : 2)
   const shown = lines.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, shownMax)
   return (
     <ul class="status-lines">
-      {shown.map(({ tone, name, note, title }, at) => (
+      {shown.map(({ tone, name, note, age, title }, at) => (
         <li key={at} data-tone={tone} title={title}>
           <span class="dot" />
           <span>
             {name} <span class="status-note">{note}</span>
+            {age && <div class="status-age">{age}</div>}
           </span>
         </li>
       ))}
       {lines.length > shownMax && <li class="muted">and {lines.length - shownMax} more</li>}
     </ul>
-  )
-}
-
-export function SitesCell({ Sites }: StackStatus): VNode {
-  const nameOf = (site: Site): VNode | string =>
-    site.Kind === 'route' && !site.IsSealed && !site.Address.includes('*') ? (
-      <a href={site.Address} target="_blank" rel="noreferrer">
-        {site.Address}
-      </a>
-    ) : (
-      siteName(site)
-    )
-  return (
-    <Lines
-      lines={Sites.map((site) => ({ tone: siteTones[site.State], name: nameOf(site), note: describeSiteState(site) }))}
-    />
   )
 }
 
@@ -80,7 +57,7 @@ export function DataCell({ Name, Data, Backup, Undo }: StackStatus): VNode {
   const lines = Data.map(
     (data): Line => ({
       tone: !losesEverything(data) ? 'good' : isExpendable ? 'idle' : 'warning',
-      name: nameData({ ...data, Service: withoutStack(Name, data.Service) }),
+      name: formatName(nameData({ ...data, Service: withoutStack(Name, data.Service) })),
       note: describeNewestCopy(data),
       title: `On ${data.NodeName}: ${data.Details.join('; ')}`,
     }),
@@ -106,7 +83,7 @@ export function VersionCell({ Name, Kind, Versions }: StackStatus): VNode {
       )}
       {Versions.map((version) => (
         <div key={`${version.Revision} ${version.Image}`}>
-          {describeVersion(version) || (Kind === 'stack' && 'an earlier revision')}
+          {formatName(describeVersion(version)) || (Kind === 'stack' && 'an earlier revision')}
           {isMixed && Kind === 'stack' && ` in ${version.Services.map((one) => withoutStack(Name, one)).join(', ')}`}
           {version.Commit && (
             <div>

@@ -70,6 +70,9 @@ function Routes({ query }: PageProps): VNode {
     <>
       <PageHeader title="Routes" summary={routes?.length ? formatCount(routes.length, 'route') : undefined}>
         {routes?.length ? <FilterField label="Filter routes" /> : undefined}
+        <a class="button" href={paths.accessLog()}>
+          Access log
+        </a>
       </PageHeader>
       <ErrorNote error={error} />
       {!routes && error === undefined && <Loading what="routes" />}

@@ -6,7 +6,7 @@ import { isCurrent, isJob } from '#model/monitoring/health.js'
 import type { ServiceAction } from '../../server/operations/service-actions.js'
 import { ActionDialog } from '../components/dialog.js'
 import { Plan } from '../components/plan.js'
-import { formatCount, formatImage } from '../format.js'
+import { formatCount, formatImage, withoutDigest } from '../format.js'
 import { call } from '../live/connection.js'
 import { useCall } from '../live/hooks.js'
 import { serviceName } from '../live/objects.js'
@@ -121,7 +121,7 @@ export function ServiceActionDialog({ kind, service, tasks, onWarnings, onClose 
 
 function createAction(kind: ActionKind, service: SwarmService): ServiceAction {
   if (kind === 'scale') return { kind, replicas: String(replicasOf(service)) }
-  return kind === 'image' ? { kind, image: formatImage(imageOf(service)), sendsCredentials: false } : { kind }
+  return kind === 'image' ? { kind, image: withoutDigest(imageOf(service)), sendsCredentials: false } : { kind }
 }
 
 interface ImageFieldsProps {

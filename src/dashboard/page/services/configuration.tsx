@@ -2,6 +2,7 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { joinWords } from '#base/words.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
+import { formatName } from '../../format-name.js'
 import { ErrorNote, Facts, Loading, Section } from '../components/layout.js'
 import { LinkList } from '../components/link-list.js'
 import { Time } from '../components/time.js'
@@ -9,6 +10,7 @@ import { formatBytes } from '../format.js'
 import { useCall } from '../live/hooks.js'
 import { isViewer } from '../live/rights.js'
 import { paths } from '../paths.js'
+import { HowToChange } from './how-to-change.js'
 import { imageOf, listFileNames, listNetworkIds, listPorts } from './service-facts.js'
 
 export function Configuration({ service }: { service: SwarmService }): VNode {
@@ -17,7 +19,7 @@ export function Configuration({ service }: { service: SwarmService }): VNode {
   const routes = labels['skep.http']
   const mounts = Mounts?.map(
     ({ Source, Type, Target = '', ImageOptions }) =>
-      `${ImageOptions?.Skep?.ProjectPath || Source || Type || ''} → ${Target}`,
+      `${formatName(ImageOptions?.Skep?.ProjectPath || Source || Type || '')} → ${Target}`,
   ).join(', ')
   const networkIds = listNetworkIds(service)
   const networks = useCall('networks.list', undefined, { version: networkIds.join(), skip: networkIds.length === 0 })
@@ -39,12 +41,17 @@ export function Configuration({ service }: { service: SwarmService }): VNode {
     Canary: labels['skep.canary'],
     Created: <Time at={service.CreatedAt} />,
     ID: <code>{service.ID}</code>,
-    Image: <code class="service-wide">{imageOf(service)}</code>,
+    Image: (
+      <code class="service-wide" title={imageOf(service)}>
+        {formatName(imageOf(service))}
+      </code>
+    ),
     Command: Command.length + Args.length > 0 && <code class="service-wide">{joinWords([...Command, ...Args])}</code>,
   }
   return (
     <Section title="Configuration">
       <Facts facts={facts} />
+      {!isViewer.value && <HowToChange service={service} />}
     </Section>
   )
 }

@@ -30,7 +30,7 @@ export function listLiveEntries(): SearchEntry[] {
     containers.peek().map((container) => ({
       kind: 'container',
       name: containerName(container),
-      detail: container.Image,
+      detail: formatImage(container.Image ?? ''),
       id: container.Id,
       href: paths.container(container.Id ?? ''),
     })),

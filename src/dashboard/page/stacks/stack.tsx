@@ -3,16 +3,20 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import type { StackJson } from '#model/stacks/stack-history.js'
 import { listFindingsOf, stackHealth, stackOf } from '#model/monitoring/health.js'
+import { formatName } from '../../format-name.js'
 import { Empty, ErrorNote, Facts, Loading, PageHeader, Section } from '../components/layout.js'
 import { ActionWarnings } from '../components/plan.js'
 import { Badge } from '../components/status.js'
 import { useCall } from '../live/hooks.js'
 import { mayDeploy } from '../live/rights.js'
+import { useSites, withSites } from '../live/sites.js'
 import { findings, healthByService, services } from '../live/state.js'
 import { ProblemRow } from '../overview/problems.js'
+import { StackSites } from '../overview/sites.js'
 import type { Page, PageProps } from '../page.js'
 import { paths } from '../paths.js'
 import { ServiceTable, summarizeServices } from '../services/service-table.js'
+import { StackLosses } from '../volumes/host-losses.js'
 import { Backups } from './backups.js'
 import { Builds } from './builds.js'
 import { DeploymentFacts } from './deployment.js'
@@ -31,6 +35,7 @@ function Stack({ reference: name, query }: PageProps): VNode {
   const { value: stack, error } = useCall('stack.inspect', name, { everyMs: historyEveryMs })
   const own = [...services.value.values()].filter((service) => stackOf(service) === name)
   const healths = own.flatMap(({ ID = '' }) => healthByService.value.get(ID) ?? [])
+  const sites = useSites(name)
   const problems = listFindingsOf('stack', name, findings.value)
   const revisions = stack?.Revisions ?? []
   const newest = revisions.at(-1)
@@ -39,7 +44,7 @@ function Stack({ reference: name, query }: PageProps): VNode {
     <>
       <PageHeader
         title={`Stack ${name}`}
-        badge={own.length > 0 && <Badge {...stackHealth(name, healths, problems)} />}
+        badge={own.length > 0 && <Badge {...withSites(stackHealth(name, healths, problems), sites.sites)} />}
         summary={`${summarizeServices(own)}${newest ? ` · revision ${newest.Number}` : ''}`}
       >
         <a class="button" href={paths.logs({ stack: name })}>
@@ -60,10 +65,12 @@ function Stack({ reference: name, query }: PageProps): VNode {
         </ul>
       )}
       {stack && <DeploymentFacts stack={stack} />}
+      <StackSites {...sites} />
       <Section title="Services">
         {own.length > 0 ? <ServiceTable services={own} /> : <Empty title="No service is in this stack" />}
       </Section>
       {own.length > 0 && <Backups stack={name} />}
+      {own.length > 0 && <StackLosses stack={name} />}
       <Moments key={name} stack={name} revisions={revisions} hasServices={own.length > 0} />
       <Section title="History">
         <ErrorNote error={error} />
@@ -103,7 +110,7 @@ function OtherObjects({ stack: { Networks, Volumes, Secrets, Configs } }: { stac
   if (kinds.length === 0) return null
   return (
     <Section title="Other objects">
-      <Facts facts={Object.fromEntries(kinds.map(([kind, names]) => [kind, names.join(', ')]))} />
+      <Facts facts={Object.fromEntries(kinds.map(([kind, names]) => [kind, names.map(formatName).join(', ')]))} />
     </Section>
   )
 }

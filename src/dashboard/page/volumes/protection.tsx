@@ -1,15 +1,15 @@
 import type { VNode } from 'preact'
 import { describeLoss, losesEverything, type DataProtection } from '#model/data/protection.js'
+import { formatName } from '../../format-name.js'
 import { filterRows } from '../components/filter.js'
 import { ErrorNote, Loading, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { Table, type Column } from '../components/table.js'
+import { Checked } from '../components/time.js'
 import { useCall } from '../live/hooks.js'
-import { nodes } from '../live/state.js'
-import { useStatus } from '../overview/use-status.js'
 import type { PageProps } from '../page.js'
 import { paths } from '../paths.js'
-import { HostLosses, listLossRows } from './host-losses.js'
+import { HostLosses, listLossRows, useForecast } from './host-losses.js'
 
 const everyMs = 5_000
 
@@ -19,7 +19,14 @@ const serviceColumn: Column<DataProtection> = {
 }
 
 const columns: Column<DataProtection>[] = [
-  { title: 'Data', render: ({ Data }) => <span class="cell-name">{Data}</span> },
+  {
+    title: 'Data',
+    render: ({ Data }) => (
+      <span class="cell-name" title={Data}>
+        {formatName(Data)}
+      </span>
+    ),
+  },
   { title: 'Node', render: ({ NodeName }) => NodeName },
   {
     title: 'Would lose',
@@ -38,7 +45,7 @@ interface ProtectionProps {
 /** What the loss of a host would do to the stacks, and would cost of their data. */
 export function Protection({ service, stack, query }: ProtectionProps): VNode | null {
   const { value: all, error } = useCall('volumes.protection', { service }, { everyMs })
-  const status = useStatus(stack, nodes.value.size < 2)
+  const status = useForecast(stack)
   if (!all && error === undefined) return <Loading what="the data at risk" />
   const rows = query
     ? filterRows(all ?? [], query, ({ Service, Data, NodeName }) => `${Data} ${NodeName} ${Service}`)
@@ -49,7 +56,7 @@ export function Protection({ service, stack, query }: ProtectionProps): VNode | 
     : allLosses
   if (rows.length + losses.length === 0 && error === undefined) return null
   return (
-    <Section title="If a host is lost">
+    <Section title="If a host is lost" aside={<Checked at={status.atMs} />}>
       <ErrorNote error={error ?? status.error} />
       {losses.length > 0 && <HostLosses rows={losses} />}
       {rows.length > 0 && (

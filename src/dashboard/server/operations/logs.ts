@@ -13,6 +13,11 @@ export interface FollowQuery {
   tail: number
   /** From the batches of earlier runs. No line up to them is sent again. */
   positions: StreamPosition[]
+  /**
+   * Whether removed tasks are read too, also those of the services that a restore has replaced. Only for a first run: the
+   * page forgets their positions, so a later run would repeat their lines.
+   */
+  removed?: boolean
 }
 
 export interface MomentQuery extends Pick<FollowQuery, 'source' | 'search'> {
@@ -60,14 +65,13 @@ export const logOperations = {
 }
 
 async function* followLog({ api, clock, signal }: OperationContext, query: FollowQuery): AsyncGenerator<LogBatch> {
-  const { source, search, tail, positions } = query
+  const { source, search, tail, positions, removed = false } = query
   const oldestMs = positions.reduce((least, { time }) => Math.min(least, Date.parse(time)), Infinity)
   const range =
     positions.length === 0
       ? { tail: String(tail) }
       : { tail: String(Math.max(tail, resumedTailMin)), since: rfc3339(oldestMs - clockSkewMs) }
-  // The page forgets the positions of removed tasks, so a later run would repeat their lines.
-  const chunks = await openChunks(api, source, { ...range, search, follow: true, removed: false }, signal)
+  const chunks = await openChunks(api, source, { ...range, search, follow: true, removed }, signal)
   const joiner = new LineJoiner(search)
   const backlog = new Backlog(positions)
   let hasEnded = false
@@ -85,8 +89,7 @@ async function* followLog({ api, clock, signal }: OperationContext, query: Follo
   // A stream that follows does not say when it has passed the old lines. One that does not follow ends there.
   const awaitPast = async (): Promise<void> => {
     try {
-      for await (const _ of await openChunks(api, source, { ...range, search, removed: false }, signal))
-        if (hasSent) return
+      for await (const _ of await openChunks(api, source, { ...range, search, removed }, signal)) if (hasSent) return
       await delay(clock, stalledRounds * roundMs, signal)
     } catch {
       // The stream that follows reports the same failure.

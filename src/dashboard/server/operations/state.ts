@@ -57,8 +57,11 @@ export const stateOperations = {
   }),
   'state.doctor': defineCall('read', ({ api, signal }) => api.system.doctor(signal)),
   'state.status': defineCall('read', ({ api, signal }, stack: string | undefined) =>
-    api.system.status({ stack: stack || undefined, doctor: false }, signal),
+    api.system.status({ stack: stack || undefined, doctor: false, sites: false }, signal),
   ),
+  'state.sites': defineStream('read', async function* ({ api, signal }, stack: string | undefined) {
+    yield* await api.system.followSites(stack || undefined, signal)
+  }),
   'state.usage': defineCall('read', ({ api, signal }, query: UsageQuery) => api.swarm.usage(query, signal)),
   'state.usageWeek': defineCall('read', ({ api, clock, signal }, { agoMs, ...query }: RecentUsageQuery) =>
     api.swarm.usageWeek({ ...query, sinceMs: clock.nowMs() - agoMs }, signal),
