@@ -113,6 +113,11 @@ export class TestManager implements AsyncDisposable {
     this.loops = this.loops.filter(({ name }) => !this.leftOut.has(name))
   }
 
+  /** Lets later terms run a loop that is left out. */
+  bringBack(name: string): void {
+    this.leftOut.delete(name)
+  }
+
   /** This is the only manager, and its nodes report no figures. */
   private surroundings(): Pick<LeaderLoopDeps, 'identity' | 'raft' | 'dispatcher' | 'logBroker' | 'usage'> {
     const done = (): Promise<void> => Promise.resolve()

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
+import { environment, type LabHost } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
 import { eventually } from '../eventually.js'
 
@@ -12,20 +13,22 @@ export interface DashboardProcess extends AsyncDisposable {
   takeSignInUrl(): Promise<string>
 }
 
-/** `host` is the daemon's address, such as `unix:///path`, or the name of a context. */
+/** `host` is the daemon's address, such as `unix:///path`, or the name of a context. It runs outside of the lab, or `on` one of its hosts. */
 export async function startDashboard(
   host: string,
   flags: readonly string[] = [],
   env: NodeJS.ProcessEnv = {},
+  on?: LabHost,
 ): Promise<DashboardProcess> {
   const target = host.includes('/') ? ['-H', host] : ['--context', host]
-  const child = spawn(process.execPath, [join(programsFolder, 'skep'), ...target, 'dashboard', ...flags], {
-    env: { ...process.env, BROWSER: 'none', ...env },
+  const start: LabHost['spawn'] = on?.spawn.bind(on) ?? ((program, args, options = {}) => spawn(program, args, options))
+  const child = start(process.execPath, [join(programsFolder, 'skep'), ...target, 'dashboard', ...flags], {
+    env: { ...(on ? environment(on.folder) : process.env), BROWSER: 'none', ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   })
   const closed = once(child, 'close')
   let output = ''
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (output += chunk.toString()))
+  for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk: Buffer) => (output += chunk.toString()))
   const waitForUrl = (index: number): Promise<string> =>
     eventually('an address with a token', () => {
       const url = output.match(/http:\S+token=\S+(?=\n)/g)?.[index]

@@ -36,14 +36,18 @@ export interface DashboardOptions extends BrowserContextOptions {
   env?: NodeJS.ProcessEnv
   /** Without one, the session starts its own. Sessions in one browser share no cookies. */
   browser?: Browser
+  /** The host of the lab on which the command runs. */
+  on?: LabHost
+  /** Called with the command's port, before the browser connects to it. */
+  forward?(port: number): Promise<void>
 }
 
 /** Starts the dashboard, opens it in a browser, and signs in. */
 export async function openDashboard(
   host: string,
-  { flags, env, browser, ...options }: DashboardOptions = {},
+  { flags, env, browser, on, forward, ...options }: DashboardOptions = {},
 ): Promise<DashboardSession> {
-  const dashboard = await startDashboard(host, flags, env)
+  const dashboard = await startDashboard(host, flags, env, on)
   let ownBrowser: Browser | undefined
   let context: BrowserContext | undefined
   const stop = async (): Promise<void> => {
@@ -51,7 +55,8 @@ export async function openDashboard(
     await dashboard[Symbol.asyncDispose]()
   }
   try {
-    browser ??= ownBrowser = await launchBrowser()
+    await forward?.(Number(new URL(dashboard.origin).port))
+    browser ??= ownBrowser = await launchBrowser(on)
     context = await browser.newContext({ baseURL: dashboard.origin, viewport: wide, ...options })
     const page = await context.newPage()
     const errors: string[] = []
