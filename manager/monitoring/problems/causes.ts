@@ -12,6 +12,7 @@ import { hasCrashed } from '../../orchestrator/rules/restart-count.js'
 import type { ReadTx } from '../../store/store.js'
 import { blameMissingAddresses } from './address-causes.js'
 import { findHalfBrokenCauses } from './half-broken.js'
+import { linkSharedCauses } from './shared-causes.js'
 
 /** A fault with its place in the set. */
 export interface JudgedFault extends Fault {
@@ -77,6 +78,7 @@ export function linkCauses(tx: ReadTx, faults: readonly JudgedFault[], nowMs: nu
   // The host with the smaller MTU drops the others' large probes.
   const differing = faults.find(({ code }) => code === 'mtus-differ')
   for (const fault of faults) if (differing && fault.code === 'path-narrow') fault.causeId ||= differing.id
+  linkSharedCauses(tx, faults, nowMs)
   const ofServices = faults.filter(
     ({ subject, code }) =>
       subject.kind === 'service' && code !== 'setting-invalid' && problemKindOf(code).section !== 'host',
@@ -90,6 +92,19 @@ export function linkCauses(tx: ReadTx, faults: readonly JudgedFault[], nowMs: nu
   for (const fault of faults) {
     const cause = fault.code === 'deployment-failed' ? byStack.get(fault.subject.id)?.[0] : undefined
     if (cause) link(fault, cause)
+  }
+  linkToRoots(faults)
+}
+
+/** A cause may have got a cause itself, after its effects had been linked to it. */
+function linkToRoots(faults: readonly JudgedFault[]): void {
+  const byId = new Map(faults.map((fault) => [fault.id, fault]))
+  for (const fault of faults) {
+    const seen = new Set([fault])
+    for (let next = byId.get(fault.causeId); next && !seen.has(next); next = byId.get(next.causeId)) {
+      seen.add(next)
+      fault.causeId = next.id
+    }
   }
 }
 

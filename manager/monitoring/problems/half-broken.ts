@@ -21,11 +21,17 @@ export const flapMaxMs = 60_000
 const effectsOfDisk = new Set<ProblemCode>([
   'manager-unreachable',
   'quorum-at-risk',
+  'quorum-flapping',
   'membership-broken',
   'node-silent',
   'audit-failed',
   'start-failing',
   'health-unknown',
+  'proxy-failed',
+  'network-damaged',
+  'route-port-closed',
+  'route-failing',
+  'database-not-saved',
   'service-down',
   'service-restarting',
   'job-failed',
@@ -35,6 +41,9 @@ const effectsOfDisk = new Set<ProblemCode>([
   'swarm-backup-late',
   'standby-late',
 ])
+
+/** The program without which a node has this fault. */
+const programsByFault: Partial<Record<ProblemCode, string>> = { 'proxy-failed': 'haproxy', 'standby-late': 'rsync' }
 
 /** The faults of a service whose tasks fail. */
 const taskFailures: readonly ProblemCode[] = ['service-down', 'service-restarting', 'job-failed']
@@ -87,7 +96,7 @@ export function findHalfBrokenCauses(
 ): [effect: JudgedFault, cause: JudgedFault][] {
   const lasting = faults.filter(({ isPassing }) => !isPassing)
   const pairs: [JudgedFault, JudgedFault][] = []
-  const byNode = groupBy(lasting, (fault) => fault.nodeId || lastCrashNodeOf(tx, fault))
+  const byNode = groupBy(lasting, (fault) => placeOf(tx, fault))
   for (const [nodeId = '', ofNode] of byNode) {
     const node = ofNode.length > 1 ? tx.get('node', nodeId) : undefined
     if (!node) continue
@@ -103,21 +112,13 @@ export function findHalfBrokenCauses(
       lasting.filter((fault) => !explained.has(fault)),
     ),
   )
-  // Every manager reports a lost quorum, and one service may overload every host. To send one alert, one of these equal
-  // problems counts as the cause of the others: the one that has an alert already, or else the oldest.
-  const shared = lasting.filter(
-    (fault) =>
-      ['quorum-flapping', 'host-busy'].includes(fault.code) && fault.level === 'problem' && !explained.has(fault),
-  )
-  const hasAlert = ({ id }: JudgedFault): number => Number(tx.get('alert', id)?.status === 'firing')
-  const sinceMsOf = ({ id }: JudgedFault): number => tx.get('problem', id)?.sinceMs ?? nowMs
-  for (const same of groupBy(shared, ({ code, key }) => `${code}/${key}`).values()) {
-    const [first, ...others] = same.toSorted(
-      (a, b) => hasAlert(b) - hasAlert(a) || sinceMsOf(a) - sinceMsOf(b) || (a.id < b.id ? -1 : 1),
-    )
-    if (first) pairs.unshift(...others.map((other): [JudgedFault, JudgedFault] => [other, first]))
-  }
   return pairs
+}
+
+/** The node on which a fault arises. Failed requests have one only if all tasks of their service run there. */
+function placeOf(tx: ReadTx, fault: Fault): string | undefined {
+  if (fault.nodeId) return fault.nodeId
+  return fault.code === 'route-failing' ? onlyNodeOf(tx, fault.subject.id) : lastCrashNodeOf(tx, fault)
 }
 
 /** Pairs the faults of services with the full or failed disk that has their data, if they fail on that disk's node. */
@@ -157,10 +158,13 @@ function findCause(
     const isYoung = nowMs - (node.outages?.timesMs.at(-1) ?? 0) < flapMaxMs
     return find('disk-failed') ?? (isYoung ? find('node-flapping') : undefined)
   }
-  if (code === 'quorum-flapping') return find('node-flapping')
+  if (code === 'quorum-flapping' && find('node-flapping')) return find('node-flapping')
   if (isDeadHost(node)) return undefined
   const disk = find('disk-failed') ?? (diskObstacleOf(node) === undefined ? undefined : find('disk-filling'))
   if (disk && effectsOfDisk.has(code)) return disk
+  const program = programsByFault[code]
+  if (program)
+    return ofNode.find((one) => one.code === 'program-missing' && one.level === 'problem' && one.key === program)
   if (!['health-unknown', 'start-failing', ...taskFailures].includes(code)) return undefined
   return ofNode.find(
     (busy) =>

@@ -9,6 +9,7 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { JudgedFault } from './causes.js'
 import { flapMaxMs } from './half-broken.js'
 import type { NodeAnswers } from './node-answers.js'
+import { sharedCodes } from './shared-causes.js'
 
 /** A table with this many rows takes no new warning. Thousands of equal hosts may each lack several programs. */
 export const rowsForWarningsMax = 1_000
@@ -31,6 +32,7 @@ export function planFaults(
   nowMs: number,
 ): RowChange[] {
   const changes: RowChange[] = []
+  const present = new Set(faults.map(({ id }) => id))
   for (const fault of faults) {
     const stored = tx.get('problem', fault.id)
     const old = stored && isOpenProblem(stored) ? stored : undefined
@@ -40,15 +42,21 @@ export function planFaults(
     if (sinceMs === undefined) continue
     const row = rowOf(fault, sinceMs)
     const cause = old && row.causeId === '' ? tx.get('problem', old.causeId) : undefined
-    if (cause && isLingering(tx, cause, row, nowMs)) Object.assign(row, { causeId: cause.id, nodeId: cause.nodeId })
+    // The nodes report the end of a shared fault one after the other, and the last of them is no new problem.
+    if (cause?.code === row.code && sharedCodes.includes(row.code)) {
+      if (!present.has(cause.id) && isRecent(cause, nowMs)) row.causeId = cause.id
+    } else if (cause && isLingering(tx, cause, row, nowMs))
+      Object.assign(row, { causeId: cause.id }, !fault.finding && { nodeId: cause.nodeId })
     if (!old || old.sinceMs !== sinceMs || !isSame(old, row)) changes.push({ id: row.id, row })
   }
   return changes
 }
 
+const isRecent = ({ endedMs }: Problem, nowMs: number): boolean => nowMs - (endedMs ?? nowMs) < causeLingersMs
+
 /** Whether a cause that the judge does not name any more still explains the row. */
 function isLingering(tx: ReadTx, cause: Problem, { subject }: Row, nowMs: number): boolean {
-  if (!lastingCauses.includes(cause.code)) return nowMs - (cause.endedMs ?? nowMs) < causeLingersMs
+  if (!lastingCauses.includes(cause.code)) return isRecent(cause, nowMs)
   if (cause.code !== 'node-flapping' || subject.kind === 'node') return false
   return nowMs - (tx.get('node', cause.nodeId)?.outages?.timesMs.at(-1) ?? 0) < flapMaxMs + causeLingersMs
 }

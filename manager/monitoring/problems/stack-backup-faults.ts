@@ -11,7 +11,7 @@ import { serverOf } from '#model/data/repository-server.js'
 import { isDeadHost } from '#model/hosts/outages.js'
 import { nodeSubject, stackSubject, swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
-import { nodeName } from '#model/node.js'
+import { diskObstacleOf, nodeName } from '#model/node.js'
 import { holdsSchedules, scheduleHoldRemedy } from '../../activities/rules/schedule-hold.js'
 import { holdsBackup } from '../../stack-copies/rules/backup-hold.js'
 import { stackBackupStatusOf } from '../../stack-copies/rules/backup-summary.js'
@@ -87,7 +87,7 @@ function incrementalFaults(tx: ReadTx): Fault[] {
       level: 'problem',
       message: `The changes of stack ${shown.id} since ${since} are in no backup. ${cause}${rest}`,
       remedy,
-      nodeId: findDeadHostId(tx, [shown, ...others]),
+      nodeId: findBrokenHostId(tx, [shown, ...others]),
     },
   ]
 }
@@ -105,10 +105,13 @@ function adviseBackup(state: BackupStatus['State'], subject: Fault['subject']): 
   return `${lead} "skep backup now${subject.id && ` ${subject.id}`}".`
 }
 
-/** Empty unless all of these have data on one host that is dead. */
-function findDeadHostId(tx: ReadTx, records: readonly StackBackupRecord[]): string {
-  const deadIds = records.map(({ last }) => last?.data.find((one) => isDeadHost(tx.get('node', one.nodeId)))?.nodeId)
-  return (new Set(deadIds).size === 1 && deadIds[0]) || ''
+/** Empty unless all of these have data on one host that is dead, or whose disk is full or has failed. */
+function findBrokenHostId(tx: ReadTx, records: readonly StackBackupRecord[]): string {
+  const ids = records.map(({ last }) => {
+    const nodes = last?.data.map(({ nodeId }) => tx.get('node', nodeId)) ?? []
+    return (nodes.find(isDeadHost) ?? nodes.find(diskObstacleOf))?.id
+  })
+  return (new Set(ids).size === 1 && ids[0]) || ''
 }
 
 function toFaults(tx: ReadTx, subject: Fault['subject'], all: readonly LateBackup[]): Fault[] {
@@ -132,7 +135,7 @@ function toFaults(tx: ReadTx, subject: Fault['subject'], all: readonly LateBacku
       ...fault,
       message: `The backup of ${nameOf(shown)} ${describeLateBackup(status)}${rest}`,
       remedy: adviseBackup(status.State, subject),
-      nodeId: findDeadHostId(
+      nodeId: findBrokenHostId(
         tx,
         all.map(({ record }) => record),
       ),

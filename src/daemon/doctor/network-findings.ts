@@ -11,6 +11,7 @@ import { mention } from '#model/access/mention.js'
 import { ok } from './finding.js'
 
 const namedMax = 10
+const peersMax = 100
 
 /** Findings for what this host cannot repair in its networks, for its tunnels, and for its way from the proxy to tasks. */
 export function networkFindings(tables: ClusterTables, withoutHandshake: readonly string[]): Finding[] {
@@ -103,19 +104,18 @@ function pathFindings(tables: ClusterTables, { kind, nodeId, port }: Path): Find
           `The proxy of ${name} no longer answers on port ${port}/tcp.`,
           `Open that port in the firewall of ${name}, also for the other nodes.`,
         ]
-  return [{ ...findingWithCode('port-blocked', message), Remedy, Key: `${kind}/${nodeId}` }]
+  return [{ ...findingWithCode('port-blocked', message), Remedy, Key: `${kind}/${nodeId}`, PeerIDs: [nodeId] }]
 }
 
 /** A node that does not answer at all has a finding of its own. In a large swarm, only one that shares a network knows this one. */
 function tunnelFindings({ peers, lost, nodeCount, networks }: ClusterTables, nodeIds: readonly string[]): Finding[] {
   const sharesNetwork = (id: string): boolean =>
     [...networks.values()].some(({ endpoints }) => [...endpoints.values()].some(({ nodeId }) => nodeId === id))
-  const names = nodeIds
-    .filter((id) => !lost.has(id) && (peers.size >= nodeCount || sharesNetwork(id)))
-    .map((id) => peers.get(id)?.hostname ?? id)
+  const silent = nodeIds.filter((id) => !lost.has(id) && (peers.size >= nodeCount || sharesNetwork(id)))
+  const names = silent.map((id) => peers.get(id)?.hostname ?? id)
   if (names.length === 0) return []
   const message = `There is no WireGuard handshake with ${listSome(names, namedMax)}. Encrypted networks cannot reach tasks there.`
-  return [findingWithCode('tunnel-down', message)]
+  return [{ ...findingWithCode('tunnel-down', message), PeerIDs: silent.slice(0, peersMax) }]
 }
 
 function changeoverFinding(name: string): Finding {

@@ -43,7 +43,11 @@ export function swarmReport(
       .map((problem) => [problem.id, problem]),
   )
   const faults: ShownFault[] = [...judged, ...listUnjudged(tx, judged, answers)]
-  const show = (fault: ShownFault): Finding => findingOf(fault, stored.get(fault.id)?.sinceMs)
+  const incidents = numberIncidents(faults)
+  const show = (fault: ShownFault): Finding => ({
+    ...findingOf(fault, stored.get(fault.id)?.sinceMs),
+    ...incidents.get(fault.id),
+  })
   const sections = groupBy(faults, ({ code }) => problemKindOf(code).section)
   const reported = new Map(sections.get('host')?.map((fault) => [fault.finding, show(fault)]))
   const Hosts = [...answers.values()].flatMap((answer): HostReport[] => {
@@ -73,6 +77,20 @@ export function swarmReport(
       ...services,
     ],
   }
+}
+
+/** By the ids of the causes and their effects. As for alerts, a warning does not stand for a problem. */
+function numberIncidents(faults: readonly ShownFault[]): Map<string, Pick<Finding, 'Incident' | 'IsEffect'>> {
+  const byCause = groupBy(faults, ({ causeId }) => causeId)
+  const marks = new Map<string, Pick<Finding, 'Incident' | 'IsEffect'>>()
+  let Incident = 0
+  for (const cause of byCause.get('') ?? []) {
+    const effects = byCause.get(cause.id)?.filter(({ level }) => cause.level === 'problem' || level === 'warning')
+    if (!effects?.length) continue
+    marks.set(cause.id, { Incident: ++Incident })
+    for (const { id } of effects) marks.set(id, { Incident, IsEffect: true })
+  }
+  return marks
 }
 
 function passedBetween(tx: ReadTx, hosts: readonly HostReport[], found: readonly Finding[]): Finding[] {

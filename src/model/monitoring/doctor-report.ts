@@ -58,6 +58,12 @@ export interface Finding {
   Key?: string
   /** The services whose failures on this node it explains, such as those with data on a failed disk. */
   ServiceIDs?: string[]
+  /** The other nodes that it is about, such as those that this one does not reach. */
+  PeerIDs?: string[]
+  /** A cause and its effects have the same number, which holds only within one report. */
+  Incident?: number
+  /** Set if another finding of its incident explains this one. */
+  IsEffect?: boolean
   /** When the problem began, in RFC 3339. Absent unless the leader has recorded it. */
   Since?: string
 }

@@ -52,8 +52,8 @@ const reportFields = shape<Partial<HostReport>>({
   HasWorkingTunnels: flag,
   ClosedPorts: listOf(closedPort),
   Findings: listOf(
-    // Only the findings of a manager about services have a failure.
-    complete<Omit<Finding, 'Failure'>>({
+    // Only the findings of a manager about services have a failure, and only it knows the causes.
+    complete<Omit<Finding, 'Failure' | 'Incident' | 'IsEffect'>>({
       Check: text,
       Level: oneOf('ok', 'warning', 'problem'),
       Message: text,
@@ -62,6 +62,7 @@ const reportFields = shape<Partial<HostReport>>({
       Subject: maybe(complete<SubjectJson>({ Kind: anyWord(), ID: text, Name: text })),
       Key: maybe(text),
       ServiceIDs: maybe(texts),
+      PeerIDs: maybe(texts),
       Since: maybe(text),
     }),
   ),

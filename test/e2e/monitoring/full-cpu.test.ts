@@ -56,7 +56,7 @@ describe('a swarm that is merely at full CPU', function () {
     const hasMail = async (): Promise<boolean> => (await mail.messages()).length > 0
     await eventually('the alert has arrived', hasMail, { timeoutMs: 60_000, everyMs: 1_000 })
     const isBusyTwice = async (): Promise<boolean> =>
-      (await manager.trySkep('doctor')).stdout.match(/PROBLEM +load/g)?.length === 2
+      /PROBLEM +load .*\n.*\n +Effect: \S+ Containers use nearly all CPU/.test((await manager.trySkep('doctor')).stdout)
     await eventually('doctor calls both hosts busy', isBusyTwice, { timeoutMs: 60_000, everyMs: 2_000 })
     assert.deepEqual(await listTasks(), before)
     const alerts = await listAlerts()

@@ -50,7 +50,9 @@ describe('a path between hosts that loses large packets', function () {
     assert.equal(await taskMtu(), 1350)
     await doctorSays(/ok +mtu +1480 on all hosts/)
     await dropOnWorker('meta l4proto udp meta length > 1400')
-    const report = await doctorSays(/PROBLEM +mtu +Large packets are lost between h1 and h2, .* only 1400 bytes pass/)
+    // Both ends report it, and the first is the problem.
+    const report = await doctorSays(/Large packets are lost between h1 and h2, .* only 1400 bytes pass/)
+    assert.equal(report.match(/PROBLEM +mtu +Large packets are lost .* only 1400 bytes pass/g)?.length, 1, report)
     assert.doesNotMatch(report, /ok +mtu/)
     await followAdvice(manager, report, 'path-mtu.ts: swarm update --data-path-mtu')
     await eventually('the task follows', async () => (await taskMtu()) === 1258)

@@ -253,7 +253,12 @@ describe('the output of', () => {
           ],
         },
       ],
-      Between: [{ Check: 'nodes', Level: 'problem', Message: 'host2 is down', Remedy: 'start skepd there' }],
+      Between: [
+        { Check: 'nodes', Level: 'problem', Message: 'host2 is down', Remedy: 'start skepd there', Incident: 1 },
+      ],
+      Services: [
+        { Check: 'tasks', Level: 'problem', Message: 'db is down', Remedy: 'fail over', Incident: 1, IsEffect: true },
+      ],
     },
     'GET /skep/v1/trace': {
       Service: { ID: 'svc1', Name: 'web', EndpointMode: 'vip' },

@@ -12,6 +12,7 @@ import {
 } from '#model/monitoring/doctor-report.js'
 import { execOk } from '#sys/exec.js'
 import { outputOf } from '#model/monitoring/failure.js'
+import { groupEffects, withoutEffects } from '#model/monitoring/incidents.js'
 import { decodeFailure } from '#model/monitoring/failure-json.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
@@ -79,30 +80,50 @@ async function examineHere(environment: NodeJS.ProcessEnv): Promise<HostReport> 
   return JSON.parse(await execOk(program, [checkHostCommand], { env: environment })) as HostReport
 }
 
-/** The report for people. Each finding has a line, and its remedy another. */
-function doctorText(report: DoctorReport): string {
-  const { Hosts: hosts, Between: between, Services: services = [] } = report
+/** The report for people. Each finding has a line, and its remedy another. Effects stand below their cause. */
+function doctorText({ Hosts: hosts, Between: between, Services: services = [] }: DoctorReport): string {
+  const hostOf = new Map(hosts.flatMap(({ Hostname, Findings }) => Findings.map((one) => [one, Hostname] as const)))
+  const all = [...hostOf.keys(), ...between, ...services]
+  const [own, effects] = [new Set(withoutEffects(all)), groupEffects(all)]
+  const listEffects = (cause: Finding): string[] =>
+    (effects.get(cause) ?? []).flatMap((one) => [
+      `Effect: ${hostOf.has(one) ? `${hostOf.get(one)}: ` : ''}${one.Message}`,
+      ...listDetails(one).map((line) => `  ${line}`),
+    ])
+  const section = (title: string, findings: readonly Finding[]): string[] => {
+    const shown = findings.filter((one) => own.has(one))
+    return shown.length === 0 ? [] : [findingsText(title, shown, listEffects)]
+  }
   const sections = [
-    ...hosts.map(({ Hostname: name, Findings: findings }) => findingsText(`Host ${name}`, findings)),
-    ...(between.length === 0 ? [] : [findingsText('Between hosts', between)]),
-    ...(services.length === 0 ? [] : [findingsText('Services', services)]),
+    ...hosts.flatMap(({ Hostname: name, Findings: findings }) => section(`Host ${name}`, findings)),
+    ...section('Between hosts', between),
+    ...section('Services', services),
   ]
-  return `${sections.join('\n')}\n${summary(findingsOf(report))}\n`
+  return `${sections.join('\n')}\n${summary([...own])}\n`
 }
 
 /** Findings under a title, with their levels and remedies. */
-export function findingsText(title: string, findings: readonly Finding[]): string {
+export function findingsText(
+  title: string,
+  findings: readonly Finding[],
+  listEffects: (cause: Finding) => string[] = () => [],
+): string {
   const width = Math.max(...findings.map(({ Check: check }) => check.length))
-  const lines = findings.map(({ Check: check, Level: level, Message: message, Remedy: remedy, Failure: failure }) => {
+  const lines = findings.map((finding) => {
+    const { Check: check, Level: level, Message: message } = finding
     const line = `  ${level.toUpperCase().replace('OK', 'ok').padEnd(9)}${check.padEnd(width)}  ${message}\n`
-    const output = outputOf(failure && decodeFailure(failure))
-    const below = [
-      ...(output ? `Output: ${escapeInLines(output)}`.split('\n') : []),
-      ...(remedy === undefined ? [] : [`-> ${remedy}`]),
-    ]
+    const below = [...listDetails(finding), ...listEffects(finding)]
     return line + below.map((text) => `${' '.repeat(width + 13)}${text}\n`).join('')
   })
   return `${title}\n${lines.join('')}`
+}
+
+function listDetails({ Remedy: remedy, Failure: failure }: Finding): string[] {
+  const output = outputOf(failure && decodeFailure(failure))
+  return [
+    ...(output ? `Output: ${escapeInLines(output)}`.split('\n') : []),
+    ...(remedy === undefined ? [] : [`-> ${remedy}`]),
+  ]
 }
 
 function summary(findings: readonly Finding[]): string {

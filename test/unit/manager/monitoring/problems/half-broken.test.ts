@@ -87,6 +87,56 @@ describe('the problems of a node that is half broken or busy', () => {
     assert.ok(open().includes('node-down/n2 < disk-failed/n2'))
   })
 
+  it('puts the proxy, the networks and the lost quorum of a manager down to its failed disk', async () => {
+    await swarm.manager.create('shop', { labels: { 'skep.http': 'shop.test=80' } })
+    swarm.findings.set('n2', [finding('network-damaged', 'EROFS'), finding('quorum-flapping', 'no leader')])
+    swarm.findings.set('n3', [{ ...finding('port-blocked', 'silent', 'proxy/n2'), PeerIDs: ['n2'] }])
+    const diskFault = { kind: 'disk-failed', detail: 'read-only' } as const
+    await connect({ diskProblem: 'disk failed: read-only', diskFault, proxyProblem: 'EROFS' }, 20)
+    assert.deepEqual(
+      open().filter((id) => !id.startsWith('certificate-late')),
+      [
+        'disk-failed/n2',
+        ...['network-damaged/n2', 'port-blocked/n3/proxy/n2', 'proxy-failed/n2', 'quorum-flapping/n2'].map(
+          (id) => `${id} < disk-failed/n2`,
+        ),
+      ],
+    )
+  })
+
+  it('has one problem for a firewall that all nodes notice, at the host that reaches nobody, up to its end', async () => {
+    const silent = (...PeerIDs: string[]): Finding => ({ ...finding('tunnel-down', `no ${PeerIDs.join()}`), PeerIDs })
+    swarm.findings.set('n1', [silent('n3')])
+    await swarm.pass(10)
+    swarm.findings.set('n2', [silent('n3')]).set('n3', [silent('n1', 'n2')])
+    await swarm.pass(10)
+    const effects = ['tunnel-down/n1 < tunnel-down/n3', 'tunnel-down/n2 < tunnel-down/n3']
+    assert.deepEqual(open(), [...effects, 'tunnel-down/n3'])
+    swarm.findings.delete('n2')
+    swarm.findings.delete('n3')
+    await swarm.pass(20)
+    assert.deepEqual(open(), effects.slice(0, 1))
+    await swarm.pass(60)
+    assert.deepEqual(open(), ['tunnel-down/n1'])
+  })
+
+  it('has one problem for a narrow path, and one for each service whose tasks fail on several hosts', async () => {
+    const ofService = (ID: string): Finding => ({
+      ...finding('task-out-of-memory', 'killed'),
+      Subject: { Kind: 'service', ID, Name: ID },
+    })
+    swarm.findings.set('n1', [finding('path-narrow', 'lost', '1400'), ofService('web')])
+    swarm.findings.set('n2', [finding('path-narrow', 'lost', '1400'), ofService('web'), ofService('db')])
+    await swarm.pass(10)
+    assert.deepEqual(open(), [
+      'path-narrow/n1/1400',
+      'path-narrow/n2/1400 < path-narrow/n1/1400',
+      'task-out-of-memory/db/n2',
+      'task-out-of-memory/web/n1',
+      'task-out-of-memory/web/n2 < task-out-of-memory/web/n1',
+    ])
+  })
+
   it('has one cause for a failed data disk and the services that fail on it, but not for other services or nodes', async () => {
     const { manager } = swarm
     for (const name of ['db', 'elsewhere', 'web']) {

@@ -7,7 +7,8 @@ import { isCrashLoop } from '#model/monitoring/crash-loop.js'
 import { listProblems } from '#manager/monitoring/problems/list.js'
 import { StoreLoop } from '#manager/store/store-loop.js'
 import { defaultClusterSpec } from '#model/defaults.js'
-import type { Finding } from '#model/monitoring/doctor-report.js'
+import { findingsOf, type Finding } from '#model/monitoring/doctor-report.js'
+import { withoutEffects } from '#model/monitoring/incidents.js'
 import type { Reachability } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -225,6 +226,13 @@ describe('the set of problems', function () {
       ...['agent', 'api', 'db', 'late'].map((name) => `service-down/${name} < node-down/n2`),
       'service-down/misplaced',
     ])
+    const shown = findingsOf(swarmReport(manager.store.view(), swarm.rows(), new Map(), [])).filter(({ Code }) => Code)
+    assert.deepEqual(
+      withoutEffects(shown).map(({ Subject }) => Subject?.Name),
+      ['n2', 'misplaced'],
+    )
+    // A user who cannot see the cause has each effect as a problem.
+    assert.equal(withoutEffects(shown.filter(({ Code }) => Code !== 'node-down')).length, 6)
     manager.agent.behave = () => 'hang'
     await swarm.setState('n2', 'ready')
     await swarm.pass(20)
