@@ -1,6 +1,7 @@
+import { boundedMessageOf } from '#base/bounded-text.js'
 import { TimeLimit } from '#base/clock.js'
 import type { Clock } from '#base/clock.js'
-import { messageOf, unavailable } from '#base/errors.js'
+import { unavailable } from '#base/errors.js'
 import type { OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
 import { runScript, type TaskExecs } from './hooks.js'
 
@@ -19,6 +20,6 @@ export async function runBackupCheck(
     return { exitCode: code ?? cannotRun, output }
   } catch (thrown) {
     signal.throwIfAborted()
-    return limit.signal.aborted ? { output: '' } : { exitCode: cannotRun, output: messageOf(thrown).slice(0, 1000) }
+    return limit.signal.aborted ? { output: '' } : { exitCode: cannotRun, output: boundedMessageOf(thrown) }
   }
 }

@@ -1,3 +1,4 @@
+import { boundText } from '#base/bounded-text.js'
 import { listSome } from '#base/list-some.js'
 import { nodeName, type Node } from '#model/node.js'
 
@@ -36,7 +37,7 @@ export class DataPaths {
     if (isClean) this.reports.delete(nodeId)
     else
       this.reports.set(nodeId, {
-        problem: problem.slice(0, problemLengthMax),
+        problem: boundText(problem, problemLengthMax),
         silent: silent.slice(0, silentMax),
         answering,
       })

@@ -1,3 +1,4 @@
+import { boundText } from '#base/bounded-text.js'
 import type { Clock } from '#base/clock.js'
 import { isOldCopyId } from '#model/backups/stack-moment.js'
 import { isAddress, isSubnet } from '#model/networks/address-text.js'
@@ -199,9 +200,7 @@ function withNewestSettings(node: Node, { copySettings, ...description }: NodeDe
 }
 
 const bootIdLengthMax = 64
-const problemLengthMax = 300
-/** It has commands, which must not be cut off. */
-const proxyProblemLengthMax = 1000
+const problemLengthMax = 1000
 /** The longest spelling of an IPv6 address with a prefix is shorter. */
 const subnetLengthMax = 64
 const keyDigestLengthMax = 64
@@ -252,26 +251,26 @@ function sanitizeDescription({
     ...(hostAddresses && {
       hostAddresses: { addresses: hostAddresses.addresses.filter(isAddress).slice(0, hostAddressesMax) },
     }),
-    ...(encryptionProblem !== undefined && { encryptionProblem: encryptionProblem.slice(0, problemLengthMax) }),
+    ...(encryptionProblem !== undefined && { encryptionProblem: boundText(encryptionProblem, problemLengthMax) }),
     ...(changeovers && {
       changeovers: { steps: changeovers.steps.filter((step) => step.length <= stepLengthMax).slice(0, stepsMax) },
     }),
-    ...(spaceProblem !== undefined && { spaceProblem: spaceProblem.slice(0, problemLengthMax) }),
-    ...(diskProblem !== undefined && { diskProblem: diskProblem.slice(0, problemLengthMax) }),
+    ...(spaceProblem !== undefined && { spaceProblem: boundText(spaceProblem, problemLengthMax) }),
+    ...(diskProblem !== undefined && { diskProblem: boundText(diskProblem, problemLengthMax) }),
     ...(diskFault && {
       diskFault: {
         kind: diskFault.kind === 'disk-hangs' ? 'disk-hangs' : 'disk-failed',
-        detail: diskFault.detail.slice(0, problemLengthMax),
+        detail: boundText(diskFault.detail, problemLengthMax),
       },
     }),
     ...(proxyFault && {
       proxyFault: {
         ...proxyFault,
-        cause: proxyFault.cause.slice(0, problemLengthMax),
-        remedy: proxyFault.remedy.slice(0, proxyProblemLengthMax),
+        cause: boundText(proxyFault.cause, problemLengthMax),
+        remedy: boundText(proxyFault.remedy, problemLengthMax),
       },
     }),
-    ...(proxyProblem !== undefined && { proxyProblem: proxyProblem.slice(0, proxyProblemLengthMax) }),
+    ...(proxyProblem !== undefined && { proxyProblem: boundText(proxyProblem, problemLengthMax) }),
   }
 }
 

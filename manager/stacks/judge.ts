@@ -1,4 +1,5 @@
 /* The one judge of whether a stack works: its tasks have lasted, and its sites answer as before. Only this file makes a new `Proof`. */
+import { boundText } from '#base/bounded-text.js'
 import { delay } from '#base/clock.js'
 import { notFound } from '#base/errors.js'
 import { withoutOutput, type Failure } from '#model/monitoring/failure.js'
@@ -124,7 +125,7 @@ function failed(
   { failure, origin }: { failure: Failure; origin: FaultOrigin | undefined },
   findings?: Findings,
 ): Judgement {
-  const message = revisionMessage(withoutOutput(failure)).slice(0, verdictLengthMax)
+  const message = boundText(revisionMessage(withoutOutput(failure)), verdictLengthMax)
   return {
     outcome: 'failed',
     message,

@@ -1,3 +1,4 @@
+import { boundText } from '#base/bounded-text.js'
 import { hasActivity } from '#model/services/activity.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { openRolloutOf, verdictLengthMax } from '#model/services/rollout-record.js'
@@ -89,7 +90,7 @@ export function* judgeServices(
   if (migration) result.hasNewTasks = false
   if (migration && worst.outcome === 'completed')
     worst = { outcome: 'running', message: failureMessage(waitForMigration(migration)) }
-  return { ...result, changed: { ...worst, message: (worst.message || remark).slice(0, verdictLengthMax), isUp } }
+  return { ...result, changed: { ...worst, message: boundText(worst.message || remark, verdictLengthMax), isUp } }
 }
 
 /** Judges services that no revision has just changed. One without any task gets `downMaxMs`. */
@@ -110,7 +111,7 @@ export function* judgeUnchangedServices(
       remark ||= nameService(tx, stack, service, verdict).message
     yield
   }
-  return { ...result, changed: { ...completed, message: remark.slice(0, verdictLengthMax), isUp: true } }
+  return { ...result, changed: { ...completed, message: boundText(remark, verdictLengthMax), isUp: true } }
 }
 
 function noteDown(result: ServicesVerdict, service: Service, { message, failure, isUp }: Verdict): void {

@@ -1,4 +1,5 @@
 /* Writes the judge's verdict into a revision. No other file gives a revision `completed` or `hasWorked`. */
+import { boundText } from '#base/bounded-text.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { revisionMessage } from '#model/monitoring/failure-message.js'
 import { verdictLengthMax } from '#model/services/rollout-record.js'
@@ -34,7 +35,7 @@ export function withVerdict(
   return {
     ...ended,
     outcome,
-    ...(failure ? { message: revisionMessage(failure).slice(0, verdictLengthMax), failure } : { message }),
+    ...(failure ? { message: boundText(revisionMessage(failure), verdictLengthMax), failure } : { message }),
     ...(findings && { findings }),
     ...(faultOrigin && { faultOrigin }),
     ...(faultOrigin && isUndoneOnFailure(revision) && { whyNotRolledBack: describeFaultOrigin(faultOrigin) }),

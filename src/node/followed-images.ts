@@ -1,6 +1,7 @@
+import { boundedMessageOf } from '#base/bounded-text.js'
 import type { ImagePuller } from '#agent/executor/task-engine.js'
 import { TimeLimit, type Clock } from '#base/clock.js'
-import { messageOf, unavailable } from '#base/errors.js'
+import { unavailable } from '#base/errors.js'
 import type { ImageGate } from '#engine/image/image-gate.js'
 import type { Registries } from '#engine/image/registry/registries.js'
 import type { DigestComparison, ImageQuery, TagReading } from '#model/images/followed-image.js'
@@ -43,7 +44,7 @@ async function askRegistry(clock: Clock, read: (signal: AbortSignal) => Promise<
   } catch (thrown) {
     const refusal = thrown instanceof Error && thrown.cause instanceof RegistryError ? thrown.cause : undefined
     const retryAfterMs = refusal?.retryAfterMs ?? (refusal?.status === 429 ? 0 : undefined)
-    return { digest: '', error: messageOf(thrown).slice(0, 500), retryAfterMs }
+    return { digest: '', error: boundedMessageOf(thrown), retryAfterMs }
   }
 }
 

@@ -1,3 +1,4 @@
+import { boundText } from '#base/bounded-text.js'
 import { decisionsMax, type Decision } from '#model/services/decision.js'
 import type { WriteTx } from '../../store/store.js'
 
@@ -11,6 +12,6 @@ export function recordDecision(tx: WriteTx, serviceId: string, decision: Decisio
   const service = tx.get('service', serviceId)
   if (!service) return
   const { count = 0, recent = [] } = service.decisions ?? {}
-  const added = { ...decision, reason: decision.reason.slice(0, reasonLengthMax) }
+  const added = { ...decision, reason: boundText(decision.reason, reasonLengthMax) }
   tx.update('service', { ...service, decisions: { count: count + 1, recent: [...recent, added].slice(-decisionsMax) } })
 }

@@ -1,4 +1,5 @@
 import { must } from '#base/assert.js'
+import { boundText } from '#base/bounded-text.js'
 import { conflict, invalid } from '#base/errors.js'
 import type { JobRun, JobRuns } from '#model/jobs/job-runs.js'
 import type { JobSchedule } from '#model/jobs/job-schedule.js'
@@ -74,7 +75,7 @@ export function startRun(
 export function endRun(tx: WriteTx, id: string, { number }: JobRun, outcome: RunOutcome, nowMs: number): void {
   const service = getScheduled(tx, id)
   const { state } = outcome
-  const error = outcome.error.slice(0, errorLengthMax)
+  const error = boundText(outcome.error, errorLengthMax)
   const recent = service.runs.recent.map((run) =>
     run.number === number ? { ...run, ...outcome, error, endedAtMs: nowMs } : run,
   )

@@ -1,5 +1,6 @@
 import { backoffMs } from '#base/backoff.js'
-import { kindOf, messageOf } from '#base/errors.js'
+import { boundedMessageOf } from '#base/bounded-text.js'
+import { kindOf } from '#base/errors.js'
 import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { awaitsMembers, awaitsSource, hasEnded, keepsSourceInUse, type VolumeMove } from '#model/data/volume-move.js'
 import { Availability, NodeState } from '#model/node.js'
@@ -26,8 +27,6 @@ const expiryPeriodMs = 300_000
 const outageCheckPeriodMs = 1_000
 /** Each report of progress is a write to the Raft log. */
 const progressPeriodMs = 1_900
-/** The texts come from nodes. */
-const errorLengthMax = 2_000
 
 /** Work that needs nodes: the steps of a move's phase, or with `nodeId` that node's cleaning up. */
 interface Job {
@@ -143,7 +142,7 @@ class MoveLoop implements LoopHandler {
 }
 
 function errorText(thrown: unknown): string {
-  return messageOf(thrown).slice(0, errorLengthMax)
+  return boundedMessageOf(thrown)
 }
 
 /** Without such a record, the drain would stop the tasks. */

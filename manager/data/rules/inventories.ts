@@ -1,4 +1,5 @@
-import { kindOf, messageOf } from '#base/errors.js'
+import { boundedMessageOf } from '#base/bounded-text.js'
+import { kindOf } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { Inventory, InventoryRequest } from '#model/data/inventory.js'
 import { nodeName, type Node } from '#model/node.js'
@@ -40,6 +41,6 @@ async function surveyNode(
     signal.throwIfAborted()
     return kindOf(thrown) === 'unsupported'
       ? { ...unknown, gap: { kind: 'older', reason: 'has yet to be upgraded' } }
-      : { ...unknown, gap: { kind: 'silent', reason: `has not listed its data (${messageOf(thrown).slice(0, 200)})` } }
+      : { ...unknown, gap: { kind: 'silent', reason: `has not listed its data (${boundedMessageOf(thrown)})` } }
   }
 }

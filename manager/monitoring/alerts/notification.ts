@@ -1,5 +1,5 @@
+import { boundedMessageOf } from '#base/bounded-text.js'
 import { TimeLimit, type Clock } from '#base/clock.js'
-import { messageOf } from '#base/errors.js'
 import { shortId } from '#base/short-id.js'
 import type { AlertChannel, AlertChannelSpec, AlertContent } from '#model/monitoring/alert.js'
 import type { DeploymentNews } from '#model/monitoring/deployment-report.js'
@@ -60,7 +60,7 @@ export async function notify(
 
 /** Stores whether the channel works, if that has changed. `failure` is undefined after a success. */
 export function recordOutcome(store: Store, channelId: string, failure?: unknown): Promise<void> {
-  const error = failure === undefined ? '' : messageOf(failure).slice(0, 300) || 'unknown error'
+  const error = failure === undefined ? '' : boundedMessageOf(failure) || 'unknown error'
   return store.update((tx) => {
     const channel = tx.get('alertChannel', channelId)
     if (channel && channel.error !== error) tx.update('alertChannel', { ...channel, error })

@@ -1,3 +1,4 @@
+import { boundText } from '#base/bounded-text.js'
 import type { Restart } from '#model/monitoring/problem.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
@@ -23,7 +24,7 @@ export function restartOf({ slot, nodeId, specVersion, status }: Task): Restart 
 /** Call it in the transaction that replaces the task, so that each restart counts once. */
 export function countRestart(tx: WriteTx, task: Task): void {
   if (!hasCrashed(task)) return
-  const restart = { ...restartOf(task), error: task.status.err.slice(0, errorLengthMax) }
+  const restart = { ...restartOf(task), error: boundText(task.status.err, errorLengthMax) }
   const old = tx.get('serviceRestarts', task.serviceId)
   if (old)
     tx.update('serviceRestarts', { ...old, total: old.total + 1, recent: [...old.recent, restart].slice(-recentMax) })

@@ -1,3 +1,4 @@
+import { boundText } from '#base/bounded-text.js'
 import { listSome } from '#base/list-some.js'
 import {
   drillActor,
@@ -53,7 +54,7 @@ export function beginRemoval(tx: WriteTx, stack: string, copy: string, ending: E
         }
       : {
           notes,
-          message: ending.message.slice(0, textLengthMax),
+          message: boundText(ending.message, textLengthMax),
           output: (ending.output ?? '').slice(-textLengthMax),
           checked: [],
           read: [],

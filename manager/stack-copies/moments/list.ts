@@ -1,5 +1,6 @@
+import { boundedMessageOf } from '#base/bounded-text.js'
 import { TimeLimit } from '#base/clock.js'
-import { messageOf, notFound, unavailable } from '#base/errors.js'
+import { notFound, unavailable } from '#base/errors.js'
 import { shortId } from '#base/short-id.js'
 import type { Actor } from '#model/access/actor.js'
 import { describeGaps } from '#model/backups/backup-gaps.js'
@@ -23,7 +24,6 @@ import { findHeldMoments, mayUseKeptData } from './held-copies.js'
 /** A repository that is out of reach must not hide the snapshots for long. */
 const repositoryTimeoutMs = 20_000
 export const nodesTimeoutMs = 60_000
-const reasonLengthMax = 300
 
 /** The snapshots that the actor may return to, in any state. */
 export function listMomentSnapshots(tx: ReadTx, stack: string, actor: Actor): StackSnapshot[] {
@@ -105,6 +105,6 @@ async function listBackups(
       unasked: describeUnreadable(listing).map((reason) => ({ place: 'a part of the repository', reason })),
     }
   } catch (thrown) {
-    return { moments: [], unasked: [{ place: 'the repository', reason: messageOf(thrown).slice(0, reasonLengthMax) }] }
+    return { moments: [], unasked: [{ place: 'the repository', reason: boundedMessageOf(thrown) }] }
   }
 }

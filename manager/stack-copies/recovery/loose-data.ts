@@ -1,6 +1,7 @@
 /* Brings the loose data of the lost hosts to the new manager. It replaces nothing: what finds its place taken comes back beside it. */
+import { boundedMessageOf } from '#base/bounded-text.js'
 import { groupBy } from '#base/group.js'
-import { messageOf, unavailable } from '#base/errors.js'
+import { unavailable } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
 import { joinWords } from '#base/words.js'
@@ -46,7 +47,6 @@ interface Outcome {
 }
 
 const sentencesMax = 100
-const errorLengthMax = 500
 /** The host takes its settings, keys and programs from these. An intruder on a worker could name them to get onto a manager. */
 const trustedPaths = /^\/(etc|usr|var\/spool|root\/bin)(\/|$)|^\/(root|home(\/[^/]+)?)$|^\/(root|home\/[^/]+)\/\./
 
@@ -236,7 +236,7 @@ class GroupRestore {
     } catch (thrown) {
       this.signal.throwIfAborted()
       if (isPassingFailure(thrown)) throw thrown
-      const cause = asSentence(messageOf(thrown).slice(0, errorLengthMax))
+      const cause = asSentence(boundedMessageOf(thrown))
       this.outcome.failures.push(
         `${listPlaces(sources)} of ${this.group.nodeName} could not be restored. ${cause} Fix that, and use "skep volume restore".`,
       )

@@ -1,7 +1,7 @@
 import { must } from '#base/assert.js'
 import { backoffMs } from '#base/backoff.js'
+import { boundText, boundedMessageOf } from '#base/bounded-text.js'
 import { delay } from '#base/clock.js'
-import { messageOf } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
 import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import { wholeSwarm } from '#model/backups/stack-backup-record.js'
@@ -31,8 +31,6 @@ export interface RecoveryLoopDeps extends LoopDeps, AskDeps {
 
 const attemptsMax = 4
 const lookAgainMs = 3_000
-/** The texts come from nodes and repositories. */
-const errorLengthMax = 1_000
 
 interface Job {
   stack: RecoveredStack
@@ -73,7 +71,7 @@ class RecoveryLoop implements LoopHandler {
       },
       onFailure: async (_, thrown) => {
         if (this.looseJobs.failuresOf(wholeSwarm) < attemptsMax) return
-        const cause = asSentence(messageOf(thrown).slice(0, errorLengthMax))
+        const cause = asSentence(boundedMessageOf(thrown))
         const failure = `Not all of it could be restored. ${cause} Fix that, and use "skep volume restore".`
         await deps.store.update((tx) => endLooseRecovery(tx, [failure]))
       },
@@ -129,8 +127,7 @@ class RecoveryLoop implements LoopHandler {
       const { data, timeMs } = description
       // Data that has survived on its nodes matches the newest code that is known.
       const hasSurvived = data.length > 0 && data.every(({ nodeId }) => returnedIds.includes(nodeId))
-      if (!hasSurvived && doubts.length > 0)
-        return { phase: 'failed', error: doubts.join(' ').slice(0, errorLengthMax) }
+      if (!hasSurvived && doubts.length > 0) return { phase: 'failed', error: boundText(doubts.join(' ')) }
       if (!hasSurvived || timeMs > recovery.stateTimeMs) {
         const replaced = data.flatMap(({ sources }) => sources).filter(({ name }) => !kept.keptSources.includes(name))
         return {
@@ -181,7 +178,7 @@ class RecoveryLoop implements LoopHandler {
 
   /** Services without a backup of their stack go on in the end. Those that lack an image or data wait by themselves. */
   private judgeFailure({ stack }: Job, thrown: unknown): Partial<RecoveredStack> {
-    const error = messageOf(thrown).slice(0, errorLengthMax)
+    const error = boundedMessageOf(thrown)
     if (this.jobs.failuresOf(stack.name) < attemptsMax) return { error }
     if (stack.backupId !== '') return { phase: 'failed', error }
     return { phase: 'back', error: '', notes: [`Images or data could not be restored. ${asSentence(error)}`] }

@@ -1,4 +1,4 @@
-import { messageOf } from '#base/errors.js'
+import { boundedMessageOf } from '#base/bounded-text.js'
 import { groupBy } from '#base/group.js'
 import type { SavedImage } from '#model/backups/stack-backup.js'
 import { isPassingFailure } from './node-jobs.js'
@@ -16,7 +16,7 @@ export async function loadSavedImages(
     } catch (thrown) {
       signal.throwIfAborted()
       if (digest === undefined || isPassingFailure(thrown)) throw thrown
-      notes.push(`the image ${some[0]?.name} has to come from its registry (${messageOf(thrown).slice(0, 500)})`)
+      notes.push(`the image ${some[0]?.name} has to come from its registry (${boundedMessageOf(thrown)})`)
     }
   return notes
 }

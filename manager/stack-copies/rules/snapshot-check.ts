@@ -1,5 +1,6 @@
+import { boundedMessageOf } from '#base/bounded-text.js'
 import { TimeLimit } from '#base/clock.js'
-import { errorCodeOf, kindOf, messageOf, unavailable } from '#base/errors.js'
+import { errorCodeOf, kindOf, unavailable } from '#base/errors.js'
 import type { KeepSelection, SkippedSource, SourceSelection } from '#model/backups/backup-jobs.js'
 import { toLayerSource } from '#model/backups/saved-layers.js'
 import type { LeftOut, SavedGroup } from '#model/backups/stack-backup.js'
@@ -24,7 +25,6 @@ import type { ReadTx, Store } from '../../store/store.js'
 
 /** A plan waits this long for a node that is still counting files. The snapshot itself checks the room again. */
 const checkTimeoutMs = 10_000
-const nodeErrorLengthMax = 400
 
 export interface SnapshotCheck {
   /** Each says why no snapshot can be taken. */
@@ -92,7 +92,7 @@ export async function checkSnapshot(
 export const isPassing = (thrown: unknown): boolean => ['unavailable', 'deadline'].includes(kindOf(thrown))
 
 export function explainNodeError(nodeName: string, thrown: unknown): string {
-  return `on ${nodeName}, ${messageOf(thrown).slice(0, nodeErrorLengthMax)}`
+  return `on ${nodeName}, ${boundedMessageOf(thrown)}`
 }
 
 /** The reasons against a snapshot for which no node has to be asked. */

@@ -1,4 +1,5 @@
-import { kindOf, messageOf } from '#base/errors.js'
+import { boundText, boundedMessageOf } from '#base/bounded-text.js'
+import { kindOf } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import { scheduleOff } from '#model/data/backup-labels.js'
 import { backupSettings } from '#model/settings/backup-settings.js'
@@ -13,7 +14,6 @@ import { isDownOrRemoved } from '#model/node.js'
 import { findBackupWaiter } from '../rules/backup-instead.js'
 import { isOnlyRead } from '../rules/groups.js'
 import { openRepository, type OpenedRepository } from './open-repository.js'
-import { errorLengthMax } from './outcomes.js'
 import { listFailedMounts, listGaps, listLackingVolumes } from './partial.js'
 import { stepOf, type Run, type RunOutcome } from './run.js'
 import { saveData, type GroupResult } from './save-data.js'
@@ -66,7 +66,7 @@ async function backUpStack(run: Run, { clusterId }: BackupPlace, opened: OpenedR
   run.report(stepOf('saving the services, secrets and configs'))
   const { timeMs, bytes, data, readOnlyData, layers, leftOut } = summary
   const description = { stack, clusterId, timeMs, revision, bytes, isScheduled, objects, data, layers, images, leftOut }
-  const reasons = failures.map((failure) => messageOf(failure).slice(0, errorLengthMax))
+  const reasons = failures.map((failure) => boundedMessageOf(failure))
   const ofPartial = reasons.length > 0 && { isPartial: true, gaps: listGaps(results, ofImages), failures: reasons }
   const { id } = await run.catalog.saveStack({
     ...description,
@@ -134,7 +134,7 @@ function joinSnapshots(groups: readonly SavedGroup[]): SavedGroup[] {
 function describeApart(results: readonly GroupResult[]): Pick<StackDescription, 'apartBecause'> {
   const fresh = results.filter((result) => result.fresh && !isOnlyRead(result.group))
   const cause = fresh.length > 1 ? fresh.find(({ apartBecause }) => apartBecause)?.apartBecause : undefined
-  return cause === undefined ? {} : { apartBecause: cause.slice(0, errorLengthMax) }
+  return cause === undefined ? {} : { apartBecause: boundText(cause) }
 }
 
 function hasChanged({ deps, survey }: Run): boolean {

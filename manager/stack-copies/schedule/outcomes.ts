@@ -1,3 +1,4 @@
+import { boundText } from '#base/bounded-text.js'
 import { errorCodeOf, messageOf } from '#base/errors.js'
 import type { CatalogListing } from '#model/backups/backup-catalog.js'
 import { placeSecretName } from '#model/backups/backup-place.js'
@@ -7,8 +8,6 @@ import { afterRun } from '#model/data/backup-schedule.js'
 import type { RunOutcome } from './run.js'
 import { listRecordedBackups } from '../../data/rules/recorded-backups.js'
 import type { ReadTx, Store, WriteTx } from '../../store/store.js'
-
-export const errorLengthMax = 1_000
 
 /** `started` is the record as it was when the run began. */
 export function recordRun(
@@ -32,7 +31,7 @@ export function recordRun(
     ...times,
     isMade: failures.length === 0,
     isPauseLimit: codes.includes('pause-limit'),
-    error: failures.map(messageOf).join('; ').slice(0, errorLengthMax) || (record.checkError ?? ''),
+    error: boundText(failures.map(messageOf).join('; ')) || (record.checkError ?? ''),
     ...(faults.length > 0 && { unusable: { repository: settings.repository, faults } }),
   })
   tx.update('stackBackup', {
@@ -50,7 +49,7 @@ export function recordIncremental(tx: WriteTx, stack: string, { made, failures, 
   if (!present || isOvertaken) return 0
   const { incrementalFailure: earlier, ...record } = present
   const count = failures.length > 0 ? (earlier?.count ?? 0) + 1 : 0
-  const error = failures.map(messageOf).join('; ').slice(0, errorLengthMax)
+  const error = boundText(failures.map(messageOf).join('; '))
   const changes = { ...(made && { incremental: made }), ...(count > 0 && { incrementalFailure: { count, error } }) }
   if (made || earlier || count > 0) tx.update('stackBackup', { ...record, ...changes })
   return count
@@ -89,7 +88,7 @@ export function recordCheck(tx: WriteTx, thrown: unknown, nowMs: number): void {
   const { unusable, ...rest } = record.schedule
   const wasDamaged = unusable?.faults.includes('repository-damaged') === true
   const isDamaged = errorCodeOf(failure) === 'repository-damaged'
-  const text = `${isDamaged ? '' : 'old backups were not removed: '}${messageOf(failure)}`.slice(0, errorLengthMax)
+  const text = boundText(`${isDamaged ? '' : 'old backups were not removed: '}${messageOf(failure)}`)
   const checkError = failure === undefined ? undefined : wasDamaged && !isDamaged ? (former ?? text) : text
   const faults = unusable?.faults.filter((fault) => fault !== 'repository-damaged') ?? []
   if (failure !== undefined && (isDamaged || wasDamaged)) faults.push('repository-damaged')

@@ -1,4 +1,5 @@
-import { errorCodeOf, kindOf, messageOf } from '#base/errors.js'
+import { boundedMessageOf } from '#base/bounded-text.js'
+import { errorCodeOf, kindOf } from '#base/errors.js'
 import type { BackupCatalog } from '#model/backups/backup-catalog.js'
 import type { BackupRemoval } from '#model/backups/backup-removal.js'
 import { wholeSwarm, withoutIncremental } from '#model/backups/stack-backup-record.js'
@@ -7,7 +8,6 @@ import type { WriteTx } from '../../store/store.js'
 import { checkBackupsUnprotected, retryRemovals, updateRemovals } from '../rules/backup-removals.js'
 import { rewriteVolumeBackups } from '../rules/place.js'
 import { requestBackups } from '../rules/records.js'
-import { errorLengthMax } from './outcomes.js'
 import type { StackBackupDeps } from './run.js'
 
 /** The newest backup that stays. `wholeAtMs` is as in `LastStackBackup`. */
@@ -46,7 +46,7 @@ export async function removeBackups(
     signal.throwIfAborted()
     log.warn('cannot remove backups', { stack: given.stack, err: thrown })
     const isGivenUp = errorCodeOf(thrown) === 'delete-refused' || kindOf(thrown) === 'forbidden'
-    await update({ error: messageOf(thrown).slice(0, errorLengthMax), isGivenUp })
+    await update({ error: boundedMessageOf(thrown), isGivenUp })
   }
 }
 

@@ -1,5 +1,6 @@
 import { request, type RequestOptions } from 'node:https'
 import { anySignal } from '#base/abort.js'
+import { boundText } from '#base/bounded-text.js'
 import { withTimeout, type Clock } from '#base/clock.js'
 import { messageOf, StatusError, unavailable } from '#base/errors.js'
 import type { Cluster } from '#model/cluster.js'
@@ -146,7 +147,7 @@ function certificateOf(text: string): string {
     : []
   throw new StatusError(
     'unavailable',
-    said.length > 0 ? said.join(', ').slice(0, 500) : 'it answers without a certificate',
+    said.length > 0 ? boundText(said.join(', ')) : 'it answers without a certificate',
   )
 }
 

@@ -1,3 +1,4 @@
+import { boundText } from '#base/bounded-text.js'
 import { messageOf } from '#base/errors.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import {
@@ -17,9 +18,6 @@ import { findLostBackups } from '../../data/rules/lost-backups.js'
 import { findFormerRepository, listRecordedBackups } from '../../data/rules/recorded-backups.js'
 import { findBackupPlace } from '../../stack-copies/rules/place.js'
 
-/** The texts come from nodes. */
-export const reasonLengthMax = 500
-
 /** A repository, and the nodes that have written to it. Without a secret, the node has the credentials in a file. */
 interface Source {
   repository: string
@@ -33,7 +31,7 @@ export async function listBackupCopies(deps: AskDeps, lineage: Lineage, signal: 
   const unasked: UnaskedPlace[] = []
   const recorded = lineage.backupRecords.flatMap((record) => listRecordedCopies(lineage, record))
   const addUnasked = (repository: string, reason: string): void => {
-    unasked.push({ Place: repository, Reason: reason.slice(0, reasonLengthMax) })
+    unasked.push({ Place: repository, Reason: boundText(reason) })
     for (const copy of recorded) if (copy.Repository === repository && !copies.has(copy.ID)) copies.set(copy.ID, copy)
   }
   const read = async (source: Source): Promise<void> => {

@@ -1,3 +1,4 @@
+import { boundText } from '#base/bounded-text.js'
 import { messageOf } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import {
@@ -15,7 +16,7 @@ import { NodeState, nodeName, type Node } from '#model/node.js'
 import { ask, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { Lineage } from './lineage.js'
-import { listBackupCopies, reasonLengthMax } from './list-backups.js'
+import { listBackupCopies } from './list-backups.js'
 import type { ReadTx, Store } from '../../store/store.js'
 import { findOwnedSinceMs } from '../../stack-copies/rules/removed-stacks.js'
 
@@ -55,7 +56,7 @@ export async function listNodeCopies(
   const silent: UnaskedPlace[] = []
   const askOne = async (node: Node): Promise<void> => {
     const note = (list: UnaskedPlace[], reason: string): void =>
-      void list.push({ Place: nodeName(node), Reason: reason.slice(0, reasonLengthMax) })
+      void list.push({ Place: nodeName(node), Reason: boundText(reason) })
     if (node.status.state === NodeState.down) return note(unasked, 'it is down')
     if (node.status.state !== NodeState.ready) return note(silent, 'it is not connected')
     try {

@@ -1,4 +1,4 @@
-import { messageOf } from '#base/errors.js'
+import { boundedMessageOf } from '#base/bounded-text.js'
 import { groupBy } from '#base/group.js'
 import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import type { BackupRecord, LastBackup, ScheduleState } from '#model/data/backup-record.js'
@@ -10,7 +10,6 @@ import { isDownOrRemoved, nodeName } from '#model/node.js'
 import { ask, canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { adviseVolume } from '#model/data/path-gap.js'
-import { reasonLengthMax } from './list-backups.js'
 import type { CopiesDeps } from './list-copies.js'
 import { listSavedWithStacks, toLastBackup, type SavedWithStack } from './saved-with-stack.js'
 import { listServiceData, type ServiceData } from './service-data.js'
@@ -219,7 +218,7 @@ class BackupJudge {
       if (place === 'missing') return `which ${nodeName(node)} does not find`
       return writerId === homeId ? 'but on the same host' : undefined
     } catch (thrown) {
-      return `${unknown} (${messageOf(thrown).slice(0, reasonLengthMax)})`
+      return `${unknown} (${boundedMessageOf(thrown)})`
     }
   }
 }

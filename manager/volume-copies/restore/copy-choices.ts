@@ -1,5 +1,5 @@
 import { backoffMs } from '#base/backoff.js'
-import { messageOf } from '#base/errors.js'
+import { boundText, boundedMessageOf } from '#base/bounded-text.js'
 import { describeCopy, describeUnasked, momentMsOf, type VolumeCopy } from '#model/data/volume-copy.js'
 import { NodeState } from '#model/node.js'
 import type { AskDeps } from '#model/questions/question.js'
@@ -13,8 +13,6 @@ import type { LoopDeps } from '../../store/store-loop.js'
 
 /** Each comparison starts restic. */
 const comparedAtOnce = 4
-/** The texts come from nodes. */
-const errorLengthMax = 2_000
 
 interface Comparison {
   group: LostGroup
@@ -88,8 +86,8 @@ export class CopyChoices {
 
 function describeObstacle(group: LostGroup, thrown: unknown): Wait {
   return {
-    status: `${waitsFor(group)}: ${messageOf(thrown).slice(0, errorLengthMax)}`,
-    remedy: thrown instanceof ChoiceError ? thrown.remedy.slice(0, errorLengthMax) : '',
+    status: `${waitsFor(group)}: ${boundedMessageOf(thrown)}`,
+    remedy: thrown instanceof ChoiceError ? boundText(thrown.remedy) : '',
   }
 }
 

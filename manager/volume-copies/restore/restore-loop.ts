@@ -1,6 +1,6 @@
 import { backoffMs } from '#base/backoff.js'
+import { boundedMessageOf } from '#base/bounded-text.js'
 import { delay } from '#base/clock.js'
-import { messageOf } from '#base/errors.js'
 import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import type { BackupSource, PendingRestore, RestoreReport } from '#model/data/volume-restore.js'
@@ -43,8 +43,6 @@ const tickMs = 500
 const pollDelayMs = 100
 /** More at once would delay the first services, and leave nothing for the hosts that join a little later. */
 const restoresPerNodeMax = 2
-/** The texts come from nodes. */
-const errorLengthMax = 2_000
 
 const skipped: Refusal = (nodes) => `${nodeCount(nodes)} busy with other volumes`
 
@@ -257,7 +255,7 @@ class RestoreLoop implements LoopHandler {
 
   private noteFailure({ group, target }: Job, thrown: unknown): void {
     const isLacking = thrown instanceof LackingError
-    const error = messageOf(thrown).slice(0, errorLengthMax)
+    const error = boundedMessageOf(thrown)
     const status = isLacking
       ? thrown.message
       : `${waitsFor(group)}, whose restore has failed on ${nodeName(target)} and is tried again: ${error}`

@@ -1,3 +1,4 @@
+import { boundedMessageOf } from '#base/bounded-text.js'
 import { delay } from '#base/clock.js'
 import { errorCodeOf, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
@@ -34,12 +35,12 @@ type Step<S = StandbyStep> = S extends unknown ? Omit<S, 'standbyId'> : never
 /** Keeps a node that answers at once from being asked in a tight loop. */
 const pollDelayMs = 20
 /** The texts come from nodes. */
-export const textLengthMax = 2_000
+const textLengthMax = 2_000
 const reportedPauseMaxMs = 24 * 3_600_000
 
 export function errorFields(thrown: unknown): Pick<VolumeStandby, 'error' | 'errorCode'> {
   const errorCode = errorCodeOf(thrown)
-  return { error: messageOf(thrown).slice(0, textLengthMax), ...(errorCode && { errorCode }) }
+  return { error: boundedMessageOf(thrown), ...(errorCode && { errorCode }) }
 }
 
 /** A step has failed on this node. */

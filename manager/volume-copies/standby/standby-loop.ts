@@ -1,3 +1,4 @@
+import { boundText } from '#base/bounded-text.js'
 import { kindOf, messageOf } from '#base/errors.js'
 import type { StackRestore } from '#model/backups/stack-restore.js'
 import { plannedPeriodMsOf } from '#model/data/copy-pace.js'
@@ -15,7 +16,7 @@ import { nextDefaultCopyInMs } from './default-copies.js'
 import { asksForCopies, listWanted, type WantedStandby } from './plan.js'
 import { changeStandby, forgetRemovedNodes, recordUnwanted, recordWanted } from './records.js'
 import { RoundQueue } from './round-queue.js'
-import { errorFields, StandbyRound, StepError, textLengthMax, workKeyOf } from './round.js'
+import { errorFields, StandbyRound, StepError, workKeyOf } from './round.js'
 import { stackOf } from '../../stacks/rules/members.js'
 import { batch } from '../../store/batch.js'
 import type { Jobs } from '../../store/loop-jobs.js'
@@ -105,7 +106,7 @@ class StandbyLoop implements LoopHandler {
       run: (round, signal) => this.sendImages(round, signal),
       onFailure: ({ record, progress }, thrown) => {
         const error = `${record.targetName} has the data, but cannot get the image: ${messageOf(thrown)}`
-        progress.imageError = error.slice(0, textLengthMax)
+        progress.imageError = boundText(error)
       },
     })
   }

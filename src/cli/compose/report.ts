@@ -1,4 +1,6 @@
+import { plainLine } from '#base/plain-line.js'
 import type { Context } from '../context.js'
+import { splitIntoRows } from '../terminal-text.js'
 import { isDryRun, progressMode, type ProgressMode } from './root-flags.js'
 
 /** The progress of one container, network, volume or image. */
@@ -85,11 +87,14 @@ export class Report {
     const shown = all.length <= room ? all : all.slice(-room)
     const width = Math.max(...shown.map(([what]) => what.length))
     const done = all.filter(([, row]) => row.endedMs !== undefined).length
-    const lines = shown.map(([what, row]) => {
+    const lines = shown.flatMap(([what, row]) => {
       const mark = row.failed ? '\x1b[31m✘\x1b[0m' : row.endedMs === undefined ? '\x1b[33m⠿\x1b[0m' : '\x1b[32m✔\x1b[0m'
       const seconds = `${(((row.endedMs ?? nowMs) - row.startedMs) / 1000).toFixed(1)}s`
-      const text = `${this.mark}${what.padEnd(width)}  ${row.text}`.slice(0, Math.max(10, columns - seconds.length - 6))
-      return ` ${mark} ${text.padEnd(Math.max(text.length, columns - seconds.length - 4))}${seconds}`
+      const whole = plainLine(`${this.mark}${what.padEnd(width)}  ${row.text.replaceAll('\n', ' ')}`)
+      const [text = '', ...rest] = splitIntoRows(whole, Math.max(10, columns - seconds.length - 6))
+      const first = ` ${mark} ${text.padEnd(Math.max(text.length, columns - seconds.length - 4))}${seconds}`
+      // A state is replaced soon, but an error stays, and its cause is at its end.
+      return [first, ...(row.failed ? rest.map((line) => `   ${line}`) : [])]
     })
     const up = this.drawn > 0 ? `\x1b[${this.drawn}A` : ''
     out.write(

@@ -1,3 +1,4 @@
+import { boundText } from '#base/bounded-text.js'
 import type { RolloutJson } from '../engine-api/extensions.js'
 import type { RevisionOutcome } from '../stacks/stack-history.js'
 import { taskIdOf, type Failure } from '../monitoring/failure.js'
@@ -39,7 +40,7 @@ export function withRolloutVerdict(rollouts: Rollouts, verdict: Omit<RolloutReco
   const ended = {
     id: open.id,
     outcome,
-    message: message.slice(0, verdictLengthMax),
+    message: boundText(message, verdictLengthMax),
     ...(taskId && { taskId }),
     ...(failure && { failure }),
   }

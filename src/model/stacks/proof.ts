@@ -1,4 +1,5 @@
 /* What the leader's judge has found out about a stack, and the one wording of what that proves. */
+import { boundText } from '#base/bounded-text.js'
 import type { Site, SiteCause, SiteState } from '../monitoring/site.js'
 import type { Failure } from '../monitoring/failure.js'
 import { failureField, type FailureJson } from '../monitoring/failure-json.js'
@@ -91,7 +92,7 @@ function toFinding(site: Site): SiteFinding {
     service: site.Service,
     state: site.State,
     ...(site.Status !== undefined && { status: site.Status }),
-    detail: site.Detail.slice(0, keptLengthMax),
+    detail: boundText(site.Detail, keptLengthMax),
     ...(site.Cause && { cause: site.Cause }),
     ...(site.IsSealed && { isSealed: true }),
     ...(site.IsSilent && { isSilent: true }),
