@@ -214,7 +214,7 @@ function describeUse(view: ReadTx, use: Use, found: VolumesByNode): string | und
   // Not even the leader's own node has answered, so nothing is known.
   if (found.size === 0 && view.count('node') <= nodesMax) return undefined
   if (holders.length === 0)
-    return `${subject} starts empty${unasked.length > 0 ? `. It was not looked for on ${listNodes(unasked)}` : ''}`
+    return `${subject} starts empty. If it should have data, check ${unasked.length > 0 ? `${listNodes(unasked)}, where it was not looked for` : 'its name'}`
   if (lacking.length === 0) return undefined
   const where = lacking.length === nodes.length ? '' : ` if its task goes to ${listNodes(lacking)}`
   return `${subject} starts empty${where}, though there is one of that name on ${listNodes(holders)}: to use that data, constrain the service to its node`

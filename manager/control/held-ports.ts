@@ -64,7 +64,8 @@ export async function warnOfHeldPorts(
   const settings = httpSettingsIn(view)
   // The admission, which comes later, says what is wrong.
   const wanted = specs.filter((spec) => (hasRoutes(spec) || meshPortsOf(spec).length > 0) && isWellFormed(spec))
-  const routed = wanted.find(hasRoutes)
+  // From then on, a proxy without its ports is a problem of its node.
+  const routed = wanted.find((spec) => hasRoutes(spec) && !hasRoutes(view.byName('service', spec.name)?.spec))
   const newPorts = new Map(wanted.map((spec) => [spec, listNewPorts(view, spec)]))
   const claims = [...(routed ? claimsOfProxy(settings) : []), ...[...newPorts.values()].flat()].slice(0, claimsMax)
   // The task that holds a port ends with this change, and its successor has a network of its own.
@@ -85,7 +86,7 @@ export async function warnOfHeldPorts(
   )
 }
 
-const hasRoutes = ({ labels }: ServiceSpec): boolean => httpRoutesOf(labels).length > 0
+const hasRoutes = (spec: ServiceSpec | undefined): boolean => httpRoutesOf(spec?.labels ?? {}).length > 0
 
 const meshPortsOf = (spec: ServiceSpec): PortConfig[] =>
   (withPrivatePorts(spec).endpoint?.ports ?? []).filter(

@@ -63,7 +63,9 @@ export class ServiceControl {
       return withClusterWarnings(tx, created)
     }
     const written = await updateAndRecord(this.deps, actor, decide, { isFromFile: file !== undefined })
-    return answerOf(this.deps.store.view(), written, survey)
+    // Nobody is surprised by the empty volumes of a new service.
+    const { notices: _, ...answer } = answerOf(this.deps.store.view(), written, survey)
+    return answer
   }
 
   async update(

@@ -125,7 +125,7 @@ function warnOfPlacement(tx: ReadTx, service: Service): string[] {
   const stays = tasks.flatMap((task) => describeStay(task, homes.of(task)))
   const leftBehind = uniqueVolumes(tasks.flatMap((task) => homes.leftBehindBy(task))).map(
     ({ volume, nodeName: holder }) =>
-      `${spec.name} starts without the data of the volume ${volume}, which is on ${holder}. Its constraints exclude that node`,
+      `${spec.name} starts without the data of the volume ${volume}, which is on ${holder}. Its constraints exclude that node: change them, or move the volume`,
   )
   return [...stays, ...leftBehind]
 }

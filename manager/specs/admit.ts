@@ -152,7 +152,6 @@ export function admit(tx: WriteTx, candidate: Candidate): Admitted {
     warnings: [
       ...losses,
       ...(old ? portChangeWarnings(old, given, spec) : []),
-      ...closedPortWarnings(tx, spec),
       ...(isUnchanged ? [] : withheld),
       ...(isFromFile ? doubled : []),
       ...lastingWarnings(tx, asChecked, rights, rest.alongside).filter((warning) => !said.includes(warning)),
@@ -174,6 +173,7 @@ function lastingWarnings(
     ...sharedAliasWarnings(tx, spec, rights),
     ...sharedVolumeWarnings(tx, spec, rights),
     ...routeWarnings(tx, spec),
+    ...closedPortWarnings(tx, spec),
     ...dockerSocketWarnings(tx, spec),
     ...followWarnings(tx, spec),
     ...failoverWarnings(tx, spec),

@@ -85,7 +85,9 @@ export function lostRestrictions(old: ServiceSpec, next: ServiceSpec): string[] 
       isPrivate(port) && listOpen(next, keyOf(port)).some((family) => !listOpen(old, keyOf(port)).includes(family)),
   )
   if (opened.length === 0) return []
-  return [`service ${next.name} loses the restriction of port ${namePorts(opened)}, which opens to every client`]
+  return [
+    `service ${next.name} loses the restriction of port ${namePorts(opened)}, which opens to every client. To keep it private, give it its address or its allowed clients again`,
+  ]
 }
 
 /** What a client should know about the ports of its change. `given` is what it has sent, and `next` the usual form. */

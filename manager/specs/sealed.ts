@@ -52,7 +52,9 @@ export function withSeal(
     egressNetwork: membersOf(tx, stack, 'network').find((one) => one.spec.name === egressNetworkNameOf(stack))?.id,
   })
   const warning = `service ${spec.name} runs without ${losses.join(', ')}, because ${stack} is a sealed copy`
-  const warnings = [...(losses.length > 0 ? [warning] : []), ...warnOfNewAddresses(seal, spec, present)]
+  // Each deployment of the file sends the same again.
+  const isNews = losses.length > 0 && (!present || isEdit)
+  const warnings = [...(isNews ? [warning] : []), ...warnOfNewAddresses(seal, spec, present)]
   // The store and the loops recognize an unchanged task by its identity.
   return { spec: deepEqual(spec, given) ? given : spec, warnings }
 }
@@ -61,7 +63,8 @@ export function withSeal(
 function warnOfNewAddresses({ openings }: StackSeal, spec: ServiceSpec, present: Service | undefined): string[] {
   if (!present || !openings?.egress.includes(spec.name)) return []
   return listOutsideVariables(spec, listVariables(present.spec)).map(
-    (name) => `service ${spec.name} has a way out, and its new value of ${name} names a host outside the fork`,
+    (name) =>
+      `service ${spec.name} has a way out, and its new value of ${name} names a host outside the fork. Change it, unless the fork is meant to reach that host`,
   )
 }
 

@@ -133,7 +133,7 @@ function withdrawInvitations(tx: WriteTx, { recovery }: RestoreContext): string[
 
 function noteRotation(tx: WriteTx): string[] {
   if (!tx.list('cluster')[0]?.rootCa.rotation) return []
-  return ['A rotation of the root CA is under way. It ends when each old node has returned or was removed.']
+  return ['A rotation of the root CA is under way. To let it end, bring each old node back, or remove it.']
 }
 
 /** The backup lacks the OIDC tokens that were used after it, so tokens from before the restore are refused. */

@@ -252,7 +252,7 @@ export interface Control extends RestoreControl, ForkControl, MomentControl {
 /** A service after a write, with what the writer should know. */
 export interface WrittenService extends Service {
   warnings?: string[]
-  /** What is ordinary but worth knowing, such as that a new volume starts empty. */
+  /** That an update brings a new volume. It is often meant, but also the only sign of a mistyped name. */
   notices?: string[]
 }
 

@@ -48,7 +48,6 @@ const listMounts: ListParts = ({ task }) => listMountedImages(task)
 interface Choice {
   pinned?: PinnedImage | undefined
   warnings: string[]
-  notices?: string[]
 }
 
 /**
@@ -72,7 +71,7 @@ export class ImagePinner implements ServiceImagesBackend {
 
   async pin(sent: ServiceSpec, stored: Service | undefined, intent: ImageIntent): Promise<CompletedSpec> {
     const given = (intent.isRollback && stored?.previousSpec) || sent
-    const { spec: pinned, warnings, notices } = await this.pinTask(given, stored, intent)
+    const { spec: pinned, warnings } = await this.pinTask(given, stored, intent)
     const spec = withBuildInputs(pinned, stored?.spec, given.task.container?.fixedImage?.wantedId !== undefined)
     const { container } = spec.task
     const pinPart = async (part: ImageUser, listParts: ListParts): Promise<PinnedImage | undefined> => {
@@ -95,7 +94,7 @@ export class ImagePinner implements ServiceImagesBackend {
     }
     const task = { ...spec.task, ...(container && { container: { ...container, mounts } }) }
     const before = spec.before && { before: { ...spec.before, preStart } }
-    return { spec: { ...spec, task, ...before }, warnings: [...new Set(warnings)], notices }
+    return { spec: { ...spec, task, ...before }, warnings: [...new Set(warnings)] }
   }
 
   /** The image of a hook or mount is pinned on request, and then treated as if it were the service's. */
@@ -129,7 +128,7 @@ export class ImagePinner implements ServiceImagesBackend {
   private async pinTask(spec: ServiceSpec, stored: Service | undefined, intent: ImageIntent): Promise<CompletedSpec> {
     const { wasLookedUp, skipsLookUp = false, isRollback, keepsImage = false } = intent
     const { container } = spec.task
-    if (!container) return { spec, warnings: [], notices: [] }
+    if (!container) return { spec, warnings: [] }
     const { image, fixedImage: given } = container
     const current = pinnedImageOf(stored?.spec, image)
     const previous = pinnedImageOf(stored?.previousSpec, image)
@@ -142,23 +141,20 @@ export class ImagePinner implements ServiceImagesBackend {
     // Some clients roll back by sending the previous spec.
     const isRestored = isRollback || (previous && deepEqual(given, previous) && !deepEqual(given, current))
     const choice = isRestored ? await this.keepPin(write, previous) : await this.choosePin(write)
-    const { pinned, warnings, notices = [] } = choice
+    const { pinned, warnings } = choice
     if (pinned) {
       const nodes = this.deps.manager().view.list('node')
       const known = stored && current ? warnOfUnservedNodes(nodes, stored.spec, current) : []
       warnings.push(...warnOfUnservedNodes(nodes, spec, pinned).filter((warning) => !known.includes(warning)))
     }
-    return { spec: { ...spec, task: withPinnedImage(spec.task, pinned) }, warnings, notices }
+    return { spec: { ...spec, task: withPinnedImage(spec.task, pinned) }, warnings }
   }
 
   private async choosePin(write: Write): Promise<Choice> {
     const { spec, image, stored, current, wantsLatest } = write
     // Only a restore pins a name with a digest, whose registry may be gone.
     if (image.includes('@')) return { pinned: current, warnings: this.warnOfHiddenBuild(write) }
-    if (spec.task.container?.pullPolicy === 'always') {
-      const warning = `${spec.name} no longer runs the pinned build of image ${image}: its pull policy is "always"`
-      return { warnings: current ? [warning] : [] }
-    }
+    if (spec.task.container?.pullPolicy === 'always') return { warnings: [] }
     const wantedId = spec.task.container?.fixedImage?.wantedId
     if (wantedId !== undefined) return this.pinById(write, wantedId)
     const { view } = this.deps.manager()
@@ -246,13 +242,9 @@ export class ImagePinner implements ServiceImagesBackend {
     return { pinned: staysUnpinned ? undefined : this.pinTo(write, build).pinned, warnings: [warning] }
   }
 
-  private pinTo({ spec, image, wasLookedUp }: Write, found: FoundImage): Choice {
-    const { builds, taggedAtMs, node } = found
-    const pinned = { builds, taggedAtMs, ...(isBuiltByStackOf(spec, found) && { isOwnBuild: true }) }
-    const here = this.deps.findHere(image)
-    const isWorthSaying = wasLookedUp || !here || !isSameBuild(here, pinned)
-    const notice = `image ${image} is pinned to build ${shortIdOf(pinned)} of ${nodeName(node)}: nodes get it from each other, and all run the same`
-    return { pinned, warnings: [], notices: isWorthSaying ? [notice] : [] }
+  private pinTo({ spec }: Write, found: FoundImage): Choice {
+    const { builds, taggedAtMs } = found
+    return { pinned: { builds, taggedAtMs, ...(isBuiltByStackOf(spec, found) && { isOwnBuild: true }) }, warnings: [] }
   }
 
   /** Warns if the image is lost. With `isFound`, a node is known to have it. */

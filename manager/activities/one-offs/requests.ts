@@ -26,7 +26,7 @@ import { awaitsSnapshot } from '../../stack-copies/rules/snapshot-waiters.js'
 import { awaitMoment } from './moment.js'
 import { chooseMounts } from './mounts.js'
 import { withOverrides } from './overrides.js'
-import { describeOtherImage, describeVersion } from './versions.js'
+import { describeVersion } from './versions.js'
 import { listSlotsWithDefaultVolumes } from '../../data/rules/slot-order.js'
 import { boundVolumes, ownLocation } from '../../data/rules/volume-homes.js'
 import { commandTask } from '../../orchestrator/start-order/pre-start.js'
@@ -77,7 +77,7 @@ export function createOneOff(tx: WriteTx, factory: TaskFactory, request: OneOffR
     { actor, nowMs: factory.nowMs() },
   )
   tx.create('task', { ...newTask(factory, tx.list('cluster')[0], job, { slot }, TaskState.ready), ...identity })
-  const ofVersion = version === owner ? describeVersion(tx, owner) : [describeOtherImage(owner, version)]
+  const ofVersion = version === owner ? describeVersion(tx, owner) : []
   return { serviceId, taskId, warnings: [...ofVersion, ...warnings] }
 }
 

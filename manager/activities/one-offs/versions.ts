@@ -17,21 +17,16 @@ export function describeVersion(tx: ReadTx, service: Service): string[] {
     state === UpdateState.rollbackPaused ||
     state === UpdateState.rollbackCompleted
   )
-    return [`the last update of ${name} was rolled back, so the command runs the version before it (${imageOf(own)})`]
+    return [
+      `the last update of ${name} was rolled back, so the command runs the version before it (${imageOf(own)}). For the newer one, use compose run in its project`,
+    ]
   const live = tx.tasksByService(service.id).filter((task) => isWanted(task) && !isOver(task))
   const inUse = [findFallback(tx, service)?.spec.task, ...live.map(({ spec }) => spec)]
   const earlier = inUse.find((spec) => spec && !taskSpecsEqual(withoutRestart(spec), withoutRestart(own)))
   if (!earlier) return []
   return [
-    `the command runs the newest version of ${name} (${imageOf(own)})${progressOf(service)}. The service still uses an earlier one (${imageOf(earlier)})`,
+    `the command runs the newest version of ${name} (${imageOf(own)})${progressOf(service)}. The service still uses an earlier one (${imageOf(earlier)}). To run that one, roll the service back first`,
   ]
-}
-
-/** For a one-off that runs the image of `next`. */
-export function describeOtherImage({ spec }: Service, next: Service): string {
-  const [own, other] = [imageOf(spec.task), imageOf(next.spec.task)]
-  const [runs, keeps] = own === other ? [`another build of ${other}`, 'its own'] : [other, own]
-  return `the command runs ${runs}. ${spec.name} keeps ${keeps} until it is deployed`
 }
 
 /** The runs of a schedule have a restart policy of their own. */

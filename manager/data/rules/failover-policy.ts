@@ -59,7 +59,7 @@ export function describeFewManagers(tx: ReadTx, setting: string): string[] {
   const managers = countManagers(tx)
   if (managers >= failoverManagersMin) return []
   return [
-    `${setting} needs three managers, and the swarm has ${managers}. Until it has three, nothing fails over by itself, and only tasks with --stop-on-disconnect are fenced. The third one turns that on, without a deployment or a restart.`,
+    `${setting} needs three managers, and the swarm has ${managers}. Until you add more, nothing fails over by itself, and only tasks with --stop-on-disconnect are fenced.`,
   ]
 }
 

@@ -48,10 +48,7 @@ export class SortedSink implements LogSink {
   async send(nodeId: string, lines: readonly LogMessage[], progress: PublishLogsMessage['progress']): Promise<boolean> {
     const { follow } = this.deps
     const node = this.watch(nodeId)
-    if (this.warned.has(nodeId)) {
-      this.warn(nodeId, `${this.deps.describeNode(nodeId)} is back: its lines follow, later than those of others`)
-      this.warned.delete(nodeId)
-    }
+    this.warned.delete(nodeId)
     const sent = this.merge.send(nodeId, lines)
     if (follow && progress === 'live') this.merge.setAwaited(nodeId, false)
     node.waitingCount++

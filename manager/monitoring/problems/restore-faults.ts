@@ -46,13 +46,14 @@ export function backupTestFaults(tx: ReadTx): Fault[] {
     const faults: Fault[] = []
     if (!tx.get('stackBackup', stack)) return faults
     const subject = stackSubject(stack)
+    const testAgain = `run "skep backup test ${stack}"`
     if (last && isFailedDrill(last.outcome))
       faults.push({
         code: 'backup-test-failed',
         subject,
         level: 'problem',
         message: `The backup of stack ${stack} failed its test at ${describeTime(last.timeMs)}. ${asSentence(last.message)}`,
-        remedy: `Fix the cause and make a new backup, then run "skep backup test ${stack}".`,
+        remedy: `Fix the cause and make a new backup, then ${testAgain}.`,
       })
     if (postponed && backupPolicyOf(tx, stack).test !== undefined)
       faults.push({
@@ -60,7 +61,7 @@ export function backupTestFaults(tx: ReadTx): Fault[] {
         subject,
         level: 'warning',
         message: `The backup of stack ${stack} could not be ${postponed.outcome === 'read-through' ? 'fully ' : ''}tested. ${asSentence(postponed.message)}`,
-        ...(postponed.outcome === 'interrupted' && { remedy: 'Wait for the next test.' }),
+        ...(postponed.outcome === 'interrupted' && { remedy: `To finish it, ${testAgain}.` }),
         ...(postponed.outcome === 'nothing-tested' && {
           remedy: 'Let a service run in the test, or turn the tests off with x-backup in the Compose file.',
         }),

@@ -1,5 +1,4 @@
 import type { StackDescription } from '#model/backups/stack-backup.js'
-import { isDownOrRemoved } from '#model/node.js'
 import type { ReadTx } from '../../store/store.js'
 import { listStandbyMoments } from '../rules/standby-moments.js'
 import type { NodeMoment } from './describe.js'
@@ -26,10 +25,9 @@ export function describeStandbyCopies(
     const description = withHeldVolumes(code, confirmed, primaryId, timeMs)
     if (description.data.length === 0) return []
     const begun = revisions.findLast((one) => one.number > code.revision && one.timeMs <= timeMs && !one.isScaling)
-    const notes = [
-      ...(begun ? [`revision ${begun.number} had begun at that moment, so the data may have some of its changes`] : []),
-      ...(isDownOrRemoved(tx.get('node', primaryId)) ? [] : ['no new standby copy is made while this one is read']),
-    ]
+    const notes = begun
+      ? [`revision ${begun.number} had begun at that moment, so the data may have some of its changes`]
+      : []
     return { id, kind: 'standby', reason: `standby copy of ${primaryName}`, description, expiresAtMs: 0, notes }
   })
 }

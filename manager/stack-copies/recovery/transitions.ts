@@ -96,10 +96,7 @@ function advanceStack(
   const kept = { keptSources: [...keptSources, ...adopted.map((data) => data.name)] }
   const order = { kind: 'recovery', stack: name, original: name, backupId, actor, ...kept } as const
   startRestore(tx, order, ids.objectId(), clock.nowMs())
-  const ofShared = adopted.map(
-    ({ place, provider }) => `${place} is from the backup of stack ${provider.name}, which shares it.`,
-  )
-  return { phase: 'restoring', ...kept, notes: [...notes, ...ofShared] }
+  return { phase: 'restoring', ...kept }
 }
 
 function hasPlacedData({ phase, revision, parts }: StackRestore): boolean {

@@ -156,13 +156,11 @@ function createExternals(tx: WriteTx, { ids }: ChangeDeps, { objects, order }: R
       if (!present) {
         checkFileAccess(tx, actor, table, spec)
         createFile(tx, table, ids.objectId(), spec)
-        notes.push(`the external ${table} ${spec.name} is created from the ${source}`)
       } else if (Buffer.compare(present.spec.data, spec.data) !== 0)
         notes.push(`the external ${table} ${spec.name} keeps its content, which differs from the ${source}'s`)
     }
   for (const spec of objects.networks.filter((one) => isExternal(one) && !tx.byName('network', one.name))) {
     createNetwork(tx, ids.objectId(), spec, actor)
-    notes.push(`the external network ${spec.name} is created from the ${source}`)
   }
   return notes
 }

@@ -97,10 +97,8 @@ export function noteMissingBackups(
   nowMs: number,
 ): string[] {
   const services = listSavedServices(after, stack)
-  if (findBackupPlace(after)) {
-    const leftOut = describeLeftOut(listMissingBackups(after, stack, services, nowMs))
-    return leftOut === undefined ? [] : [`backups leave out ${leftOut}`]
-  }
+  // Only a backup finds out what it has to leave out, which is a problem of the stack from then on.
+  if (findBackupPlace(after)) return []
   const known = new Set(
     isFirst
       ? []

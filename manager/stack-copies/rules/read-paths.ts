@@ -1,5 +1,5 @@
 /* Brings bound paths to the nodes that lack them, and replaces nothing. It is the only way back for those that are only read. */
-import { messageOf } from '#base/errors.js'
+import { boundedMessageOf } from '#base/bounded-text.js'
 import { directoryNameOf } from '#model/backups/directory-name.js'
 import type { DataSource, SavedGroup } from '#model/backups/stack-backup.js'
 import type { RestorePart } from '#model/backups/stack-restore.js'
@@ -55,13 +55,12 @@ export async function supplyReadPaths(
     try {
       const { present } = await runBackupJob(deps, node.id, 'supply', order, { signal })
       for (const path of paths)
-        if (!present.includes(path)) notes.push(`${path} was missing on ${nodeName(node)}, and is restored`)
-        else if (!isAtHome(job))
+        if (present.includes(path) && !isAtHome(job))
           notes.push(`${nodeName(node)} has ${path} already, and does not get that of ${group.nodeName}`)
     } catch (thrown) {
       signal.throwIfAborted()
       if (isPassingFailure(thrown)) throw thrown
-      notes.push(`${paths.join(', ')} could not be restored on ${nodeName(node)} (${messageOf(thrown).slice(0, 500)})`)
+      notes.push(`${paths.join(', ')} could not be restored on ${nodeName(node)} (${boundedMessageOf(thrown)})`)
     }
   }
   return notes

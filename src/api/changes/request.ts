@@ -73,7 +73,11 @@ const stackOrigin: Check<StackOrigin> = (value, path) => {
   return { machine: shorten(Machine), directory: shorten(Directory), repository: shorten(Repository) }
 }
 
-const readingJson = complete<FileReadingJson>({ Variables: listOf(text), ToleratedKeys: listOf(text) })
+const readingJson = complete<FileReadingJson>({
+  Variables: listOf(text),
+  ToleratedKeys: listOf(text),
+  Warnings: maybe(listOf(text)),
+})
 
 const fileJson = shape<{ InactiveServices?: string[]; ExposedServices?: string[]; CreatablePaths?: string[] }>({
   InactiveServices: listOf(text),
@@ -229,7 +233,7 @@ export async function completeRequest(
       )
     }),
   )
-  const warningsOf = new Map(completed.map(({ spec, warnings, notices }) => [spec.name, [...warnings, ...notices]]))
+  const warningsOf = new Map(completed.map(({ spec, warnings }) => [spec.name, warnings]))
   return {
     request: { ...sent, networks: sent.networks.map(decodeNetworkSpec), services: completed.map(({ spec }) => spec) },
     errors: [...errors, ...lostImages],

@@ -14,7 +14,7 @@ import { explainIgnoredVolumeOptions } from './volume-options.js'
 export type CompletionDeps = Pick<ApiDeps, 'images' | 'serviceImages' | 'swarm' | 'volumes' | 'clock'>
 
 /**
- * The spec that the managers get for the one that a client has sent, with warnings and notices for the client. Plans and
+ * The spec that the managers get for the one that a client has sent, with warnings for the client. Plans and
  * changes both use it, so that they agree. `stored` is absent for a new service. Throws `invalid` if a volume would not get
  * its options, unless the spec has run before: in a rollback, or where it is taken over from.
  */
@@ -36,7 +36,7 @@ export async function completeSpec(
       isPinnedForm(stored?.spec.task.container?.image ?? '', image) &&
       (await deps.serviceImages.hasOwn(image)))
   const kept = wantsOwn ? { spec: given, warnings: [] } : await withKeptDigest(deps, given, stored?.spec)
-  const { spec, warnings, notices } = await deps.serviceImages.pin(kept.spec, stored, intent)
+  const { spec, warnings } = await deps.serviceImages.pin(kept.spec, stored, intent)
   const reader = spec.task.container && new ImageConfigReader(deps, spec.task.container, stored)
   const hasDefaults = intent.hasDefaults ?? stored?.spec.defaults !== undefined
   // Otherwise the image only tells its volumes, which the service has already. Registries limit their requests.
@@ -44,7 +44,6 @@ export async function completeSpec(
   const completed = reader && !intent.isRollback && !isKnown ? await withImageTraits(spec, stored?.spec, reader) : spec
   return {
     spec: intent.keepsImage && stored ? withNotedFacts(completed, { isRestart: true }) : completed,
-    notices,
     warnings: [
       ...kept.warnings,
       ...foreignLoginWarnings(spec, stored?.spec),

@@ -20,7 +20,7 @@ import { encodeOwnRollout, encodeRun, encodeService, withDefaults } from './enco
 import type { LoggedTasks } from '../tasks/logged-tasks.js'
 import { serviceLogHandlers } from './log-handlers.js'
 import { mergedLogHandler } from './merged-log-handler.js'
-import { describeNewImage, getsNotices, noticesFor } from './notices.js'
+import { describeNewBuild, getsNotices, noticesFor } from './notices.js'
 import { oneOffRoutes } from './one-off-handlers.js'
 import { volumeWarningsOf } from './volume-warnings.js'
 import { noteStackServices } from '../stacks/docker-commands.js'
@@ -100,9 +100,9 @@ function serviceHandlers(deps: Deps) {
     const intent = { wasLookedUp: isLookedUp(exchange, sent), isRollback: false }
     const deployed = noteDeployedService(exchange, named)
     const given = deployed.length > 0 ? withUnseenLabels(undefined, named).spec : named
-    const { spec, warnings, notices } = await completeSpec(deps, given, undefined, intent)
+    const { spec, warnings } = await completeSpec(deps, given, undefined, intent)
     const created = await control.createService(spec, exchange.actor, deployed)
-    warnings.push(...(created.warnings ?? []), ...noticesFor(exchange, notices, created.notices))
+    warnings.push(...(created.warnings ?? []))
     warnings.push(...autoscaleWarningsOf(spec, created.spec))
     warnings.push(...(await volumeWarningsOf(control, exchange.actor, created)))
     exchange.json(201, {
@@ -145,7 +145,7 @@ function serviceHandlers(deps: Deps) {
     // Without new credentials, the service keeps its own, unless its image moves to another registry.
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
     const auth = rawAuthHeader(exchange.headers) ?? loginFor(known?.task.container, spec.task.container?.image ?? '')
-    const { spec: wanted, warnings, notices } = await completeSpec(deps, withAuth(spec, auth), service, intent)
+    const { spec: wanted, warnings } = await completeSpec(deps, withAuth(spec, auth), service, intent)
     const updated = await control.updateService(
       service.id,
       version,
@@ -154,10 +154,10 @@ function serviceHandlers(deps: Deps) {
       exchange.actor,
       deployed,
     )
-    warnings.push(...(updated.warnings ?? []), ...noticesFor(exchange, notices, updated.notices))
+    warnings.push(...(updated.warnings ?? []), ...noticesFor(exchange, updated.notices))
     warnings.push(
       ...warnOfKeptLabels(service.spec.name, kept),
-      ...describeNewImage(exchange, service.spec, updated.spec, intent.isRollback),
+      ...(intent.isRollback ? [] : describeNewBuild(service.spec, updated.spec)),
     )
     if (!intent.isRollback) warnings.push(...autoscaleWarningsOf(wanted, updated.spec, service.spec))
     warnings.push(...(await volumeWarningsOf(control, exchange.actor, updated, deepEqual(service.spec, updated.spec))))

@@ -16,11 +16,10 @@ export interface ImageIntent {
   hasDefaults?: boolean
 }
 
-/** A spec as the managers get it. All clients get the warnings, and only skep's own the notices. */
+/** A spec as the managers get it. */
 export interface CompletedSpec {
   spec: ServiceSpec
   warnings: string[]
-  notices: string[]
 }
 
 /** Needs of the service endpoints for images that no registry has. */

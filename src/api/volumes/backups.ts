@@ -85,7 +85,7 @@ class BackupExchange {
       const warnings = this.deps.swarm
         .describeDataBeside(nodeId, saved)
         .filter((data) => !scope || scope.hideNames(data) === data)
-        .map((data) => `the backup leaves out ${data}`)
+        .map((data) => `the backup leaves out ${data}. Back that up too`)
       if (secret !== undefined) await this.record(made, nodeId, call.repository, this.cluster.nameSecret(secret))
       // A backup with a file of credentials also has to work in a swarm that has lost its quorum.
       else

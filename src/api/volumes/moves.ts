@@ -29,7 +29,10 @@ export function volumeMoveRoutes({ swarm, standbys }: Pick<ApiDeps, 'swarm' | 's
     const move = await swarm.control().moveVolume({ volume: exchange.param('name'), target, ...from })
     const warnings = swarm
       .describeDataBeside(move.sourceId, move.volumes)
-      .map((data) => `${data} does not move, so the task starts on ${move.targetName} without that data`)
+      .map(
+        (data) =>
+          `${data} does not move, so the task starts on ${move.targetName} without that data. If it needs it, cancel the move, or copy it there`,
+      )
       .concat(swarm.warnOfMove(move))
     exchange.json(201, { ...encodeVolumeMove(move), ...(warnings.length > 0 && { Warnings: warnings }) })
   }

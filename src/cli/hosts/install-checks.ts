@@ -35,11 +35,12 @@ export function listInstallFaults(facts: HostFacts): string[] {
 
 /** Lists the warnings about a host on which the package can be installed. */
 export function listInstallWarnings(facts: HostFacts): string[] {
-  const { system, release, versions, freeMib } = facts
+  const { system, release, versions } = facts
   return [
-    ...(listReleases(facts).includes(release) ? [] : [`it runs ${system}, but skep supports ${describeSystems()}`]),
+    ...(listReleases(facts).includes(release)
+      ? []
+      : [`it runs ${system}, but skep supports ${describeSystems()}. Use one of those for production`]),
     ...[...versions].flatMap(([name, version]) => findOldVersion(name, version) ?? []).map(describeOldVersion),
-    ...(freeMib === undefined ? [`df does not tell its free space, of which skep needs ${freeMibMin} MiB`] : []),
   ]
 }
 

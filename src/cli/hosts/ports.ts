@@ -95,7 +95,7 @@ export async function checkPorts(
     for (const [port, names] of senders) {
       const fault = `port ${port} of ${to.ip} is closed to ${names.join(', ')}`
       if (to.isManager || port.endsWith('udp')) faults.add(to.name, `${fault}: open it in the firewall`)
-      else warn(context, to.name, `${fault}, so a manager will relay its images and volumes`)
+      else warn(context, to.name, `${fault}, so a manager will relay its images and volumes. Open it for faster copies`)
     }
   }
 }

@@ -84,10 +84,7 @@ export async function waitForSites(
         .filter(({ site, answer }) => !isAsGood(answer, site.Answer))
       const wanted = failing.some(({ site }) => site.Sources?.length) ? await listWanted(swarms, host) : []
       const isOwed = ({ Sources = [] }: Site): boolean => Sources.every((id) => wanted.includes(id))
-      for (const { site, answer } of failing.filter((one) => !isOwed(one.site)))
-        swarms.context.stderr.write(
-          `Note: ${describe(site, host, answer)}, because somebody has stopped or removed it in Docker\n`,
-        )
+      // Somebody has stopped or removed the others in Docker.
       return failing.filter(({ site }) => isOwed(site))
     })
     const down = found.flat()

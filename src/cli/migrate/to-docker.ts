@@ -56,7 +56,7 @@ export async function moveToDocker(
   for (const { Spec } of services)
     for (const { Path } of listCarriedMounts(Spec))
       stderr.write(
-        `Note: ${Spec.Name} keeps its files at ${Path} in a named volume, until its next deployment to Docker\n`,
+        `Note: ${Spec.Name} keeps its files at ${Path} in a named volume. Add that volume to its file, or the next deployment to Docker drops it\n`,
       )
   await startInDocker(swarms, services, entry.Places)
   await restoreContainersInDocker(swarms, entry)

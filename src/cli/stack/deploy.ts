@@ -8,7 +8,6 @@ import { checkHasServices, findStack } from './defaults.js'
 import { prepareDeployment, type DeploymentInput, type DeployOptions } from './deployment/deployment.js'
 import { printUnseenNotes, rehearseIfAsked, reviewIfNeeded, showPlan } from './deployment/plan.js'
 import { approveBuilds, sendChanges } from './deployment/send.js'
-import { warnOfFile } from './file-warnings.js'
 import type { StackFile } from './load.js'
 import { withConfigHints } from './refusals.js'
 
@@ -23,7 +22,6 @@ export async function deployStack(
   file: StackFile,
   options: DeployOptions,
 ): Promise<Deployed | number> {
-  warnOfFile(context, file)
   // A pipe whose first command has failed gives an empty file.
   if (options.prune && file.locations.size === 0)
     throw invalid(`the Compose file is empty, so --prune would remove all of ${stack}: for that, use "skep stack rm"`)

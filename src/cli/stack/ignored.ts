@@ -59,6 +59,7 @@ type Ignored = readonly [option: string, reason: string]
 /**
  * The options of a file that a deployment ignores, as lines for the user. Users' own keys (`x-…`) are not settings.
  * `deployed` has the services that the stack has already, by their keys. Of those, only options with consequences are named.
+ * `isNews` decides what to repeat. Without the defaults, the lines that Docker prints too come each time, as there.
  */
 export function ignoredOptions(
   file: StackFile,
@@ -66,10 +67,11 @@ export function ignoredOptions(
   isBuilt = false,
   deployed: ReadonlyMap<string, SwarmService> = new Map(),
   hasDefaults = false,
+  isNews: (warning: string) => boolean = () => true,
 ): string {
   const reasons = new Map<string, string>([
     ...Object.entries(file.services).flatMap(([key, service]) =>
-      unusedSettings(service).filter(([option]) => !deployed.has(key) || !harmless.has(option)),
+      unusedSettings(service).filter(([option]) => !harmless.has(option) || !(hasDefaults || deployed.has(key))),
     ),
     ...Object.entries(file.networks ?? {}).flatMap(([name, network]) => bridgeOptions(name, network)),
     ...unusedMountOptions(file, hasDefaults),
@@ -90,10 +92,12 @@ export function ignoredOptions(
   const unbuilt = isBuilt
     ? []
     : Object.keys(file.services).filter((key) => file.services[key]?.build && !isFromRegistry(key))
-  const given = [...reasons.keys()].sort()
+  const all = [...reasons.keys()].sort()
+  const news = all.filter((key) => isNews(`${key}: ${reasons.get(key)}`))
+  const given = hasDefaults ? news : all
   const formatIgnored = (what: string, keys: readonly string[]): string =>
     keys.length > 0 ? `Ignoring ${what} options: ${keys.join(', ')}\n\n` : ''
-  const explained = given.flatMap((key) => (reasons.get(key) ? `${key}: ${reasons.get(key) ?? ''}\n` : []))
+  const explained = news.flatMap((key) => (reasons.get(key) ? `${key}: ${reasons.get(key) ?? ''}\n` : []))
   return [
     formatIgnored(
       'unsupported',
@@ -113,8 +117,6 @@ export function ignoredOptions(
 function adjustToDefaults(reasons: Map<string, string>, file: StackFile): void {
   const all = Object.values(file.services)
   for (const [option, reason] of withoutRefusals(file).ignored) reasons.set(option, reason)
-  // It tells the defaults that a service gets requests.
-  reasons.delete('expose')
   reasons.delete('use_api_socket')
   // It is Compose's default, and the network is the same without it.
   reasons.delete('networks.driver: bridge')

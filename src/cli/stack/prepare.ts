@@ -17,7 +17,7 @@ import { allowEmptyData, withoutRefusals } from './compose-rule/refusals.js'
 import { withEmptyEntrypoints } from './defaults.js'
 import { checkSpec, checkTotalSize } from './early-checks.js'
 import { keepEquivalents } from './equivalents.js'
-import { listIgnoredSettings } from './file-warnings.js'
+import { FileWarnings, listFileWarnings, listIgnoredSettings } from './file-warnings.js'
 import { dropIgnoredByDocker } from './ignored-by-docker.js'
 import { ignoredOptions } from './ignored.js'
 import { labelImplicitVolumes } from './implicit-volume-labels.js'
@@ -54,6 +54,8 @@ export interface ImageOptions extends ResolveOptions {
   newerImages?: NewerImages | undefined
   /** What the stack has noted about its last Compose file. */
   lastReading?: FileReadingJson | undefined
+  /** Only a plan is made, which shows the warnings of earlier deployments too. */
+  plan?: boolean
   /** A terminal may be asked what a path of the project is. */
   mayAsk?: boolean
   /** Looks for a project that the stack replaces. It is called only for a file without mistakes. */
@@ -95,6 +97,9 @@ export async function prepareStack(
   options: ImageOptions,
   builds = new StackBuilds(context, stack),
 ): Promise<PreparedStack> {
+  const warnings = new FileWarnings(written.folder, options.plan ? undefined : options.lastReading)
+  for (const sentence of listFileWarnings(written).filter(warnings.isNews))
+    context.stderr.write(`WARNING: ${sentence}\n`)
   const named = withImageNames(
     options.hasDefaults
       ? withSharedDefaultVolumes(withEmptyEntrypoints(withoutRefusals(written).file), stack)
@@ -119,7 +124,7 @@ export async function prepareStack(
   // A host that is no manager refuses now, and not after the builds.
   const before = await listPresent()
   let present = before
-  const reading = reviewFile(context, stack, { written, specs: converted.unordered, present }, options)
+  const reading = reviewFile(context, stack, { written, specs: converted.unordered, present }, options, warnings)
   if (options.build && services.some(([, { build }]) => build)) {
     options.newerImages?.ask(before)
     await checkGrantsBeforeBuilds(context, file, () => {
@@ -142,9 +147,9 @@ export async function prepareStack(
   const sharing = options.hasDefaults ? planSharing(stack, kept.file, deployed) : noSharing
   const unshared = sharing.adapt(written)
   context.stderr.write(
-    ignoredOptions(unshared, impliedNames(unshared.services), isBuilt, deployed, options.hasDefaults),
+    ignoredOptions(unshared, impliedNames(unshared.services), isBuilt, deployed, options.hasDefaults, warnings.isNews),
   )
-  for (const warning of kept.warnings) context.stderr.write(warning)
+  for (const warning of kept.warnings.filter(warnings.isNews)) context.stderr.write(warning)
   const isAsConverted = kept.warnings.length === 0 && sharing === noSharing
   const { unordered, ...objects } = isAsConverted ? converted : convertFile(sharing.adapt(kept.file), stack, options)
   sharing.applyTo(unordered)
@@ -187,7 +192,7 @@ export async function prepareStack(
     leftOut,
     paths,
     shipment,
-    reading,
+    reading: { ...reading, Warnings: warnings.listDigests() },
     notes,
     headlines,
     ...(project && { project }),
@@ -200,6 +205,7 @@ function reviewFile(
   stack: string,
   { written, specs, present }: { written: StackFile; specs: readonly ServiceSpec[]; present: readonly SwarmService[] },
   { hasDefaults = false, lastReading }: ImageOptions,
+  { isNews }: FileWarnings,
 ): FileReadingJson {
   const byKey = (all: readonly ServiceSpec[]) => new Map(all.map((spec) => [shortName(stack, spec.Name ?? ''), spec]))
   const pairs = { written: byKey(specs), running: byKey(present.flatMap(({ Spec }) => Spec ?? [])) }
@@ -216,10 +222,7 @@ function reviewFile(
   const sharing = hasDefaults ? planSharing(stack, kept.file, new Map()) : noSharing
   const ignored = [...ofSettings, ...kept.ignored, ...listIgnoredDataKeys(sharing.adapt(kept.file), hasDefaults)]
   const reading = reviewAdditions(stack, written, ignored, lastReading, pairs)
-  const warnings = limited(
-    ofSettings.map(({ sentence }) => sentence),
-    'settings have no effect',
-  )
+  const warnings = limited(ofSettings.map(({ sentence }) => sentence).filter(isNews), 'settings have no effect')
   for (const sentence of warnings) stderr.write(`WARNING: ${sentence}\n`)
   return reading
 }

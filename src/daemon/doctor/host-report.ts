@@ -4,8 +4,6 @@ import { hostname, release } from 'node:os'
 import { dirname } from 'node:path'
 import type { TlsFiles } from '#api/server.js'
 import type { Clock } from '#base/clock.js'
-import { messageOf } from '#base/errors.js'
-import { asSentence } from '#base/sentence.js'
 import { countSpareAsFree } from '#engine/volume/room.js'
 import type { Finding, HostReport } from '#model/monitoring/doctor-report.js'
 import { explainDiskProblem } from '#model/monitoring/disk-problem.js'
@@ -43,7 +41,7 @@ export async function hostReport(
       'limits',
     ),
     await checkDisk(dataRoot, await findDiskProblem(dataRoot)),
-    withCode('host-limited', networkMtu(config), 'mtu'),
+    ...checkMtu(config),
     ...clockFindings(clock.nowMs()),
     ...(await apiCertificates(config, clock.nowMs(), found?.tls)),
     ...(await registryCertificateFindings(registryCertificateFolders(config), clock.nowMs())),
@@ -81,13 +79,15 @@ function existingFolder(path: string): string {
   return existsSync(path) ? path : existingFolder(dirname(path))
 }
 
-function networkMtu(config: DaemonConfig): Finding {
+function checkMtu(config: DaemonConfig): Finding[] {
   try {
     using links = Links.open()
     const route = links.routes().find(({ destination, index }) => destination === '0.0.0.0/0' && index !== undefined)
-    return mtuFinding(route?.index === undefined ? undefined : links.findIndex(route.index), config.mtu)
-  } catch (thrown) {
-    return { Check: 'mtu', Level: 'warning', Message: `The MTU cannot be read. ${asSentence(messageOf(thrown))}` }
+    const uplink = route?.index === undefined ? undefined : links.findIndex(route.index)
+    return [withCode('host-limited', mtuFinding(uplink, config.mtu), 'mtu')]
+  } catch {
+    // A path that loses large packets has a check of its own.
+    return []
   }
 }
 

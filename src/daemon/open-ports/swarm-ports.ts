@@ -11,8 +11,6 @@ import type { SwarmNode } from '#node/swarm-node.js'
 /** The most nodes to ask at once. */
 const askedAtOnce = 16
 
-const firewallNote = 'Firewalls are not considered. They may close a listed port, or redirect one that is not listed.'
-
 /** Adds the answers of all other nodes to this host's. */
 export async function reportOpenPorts(
   own: HostOpenPorts,
@@ -21,8 +19,9 @@ export async function reportOpenPorts(
 ): Promise<OpenPortsReport> {
   const manager = swarm.membership?.manager
   if (!manager) {
-    const ofOthers = own.NodeID === '' ? [] : ['Only a manager lists the other nodes of the swarm.']
-    return { Hosts: [own], Notes: [firewallNote, ...ofOthers] }
+    const ofOthers =
+      own.NodeID === '' ? [] : ['Only a manager lists the other nodes of the swarm. Run the command on one.']
+    return { Hosts: [own], Notes: ofOthers }
   }
   const turns = new Semaphore(askedAtOnce)
   const asking = { askNode: manager.control.askNode, clock }
@@ -33,7 +32,7 @@ export async function reportOpenPorts(
     .filter(({ id }) => id !== own.NodeID)
     .sort((a, b) => nodeName(a).localeCompare(nodeName(b), 'en', { numeric: true }))
     .map((node) => turns.run(() => askForPorts(asking, node, signal), signal))
-  return { Hosts: [own, ...(await Promise.all(others))], Notes: [firewallNote] }
+  return { Hosts: [own, ...(await Promise.all(others))], Notes: [] }
 }
 
 /** The rules and containers of a node outlive its daemon, so no answer never means closed. */

@@ -19,7 +19,6 @@ export interface RemovalFacts {
   Dependents: Dependent[]
   /** Sentences about the programs, certificates and plugins that skepd has from Docker. */
   Breaks: string[]
-  Notes: string[]
   /** Sentences about the cron jobs and timers that call Docker, or may. */
   Jobs: { Breaks: string[]; Unknown: string[] }
 }

@@ -14797,6 +14797,9 @@ export namespace skep {
             /** FileReading toleratedKeys. */
             toleratedKeys: string[];
 
+            /** FileReading warnings. */
+            warnings: string[];
+
             /**
              * Creates a new FileReading instance using the specified properties.
              * @param [properties] Properties to set
@@ -14834,6 +14837,9 @@ export namespace skep {
 
                 /** FileReading toleratedKeys */
                 toleratedKeys?: (string[]|null);
+
+                /** FileReading warnings */
+                warnings?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

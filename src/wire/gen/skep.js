@@ -22847,6 +22847,7 @@ export const skep = $root.skep = (() => {
             const FileReading = function (properties) {
                 this.variables = [];
                 this.toleratedKeys = [];
+                this.warnings = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -22855,6 +22856,7 @@ export const skep = $root.skep = (() => {
 
             FileReading.prototype.variables = $util.emptyArray;
             FileReading.prototype.toleratedKeys = $util.emptyArray;
+            FileReading.prototype.warnings = $util.emptyArray;
 
             FileReading.create = function(properties) {
                 return new FileReading(properties);
@@ -22873,6 +22875,9 @@ export const skep = $root.skep = (() => {
                 if (message.toleratedKeys != null && message.toleratedKeys.length)
                     for (let i = 0; i < message.toleratedKeys.length; ++i)
                         writer.uint32(18).string(message.toleratedKeys[i]);
+                if (message.warnings != null && message.warnings.length)
+                    for (let i = 0; i < message.warnings.length; ++i)
+                        writer.uint32(26).string(message.warnings[i]);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22920,6 +22925,14 @@ export const skep = $root.skep = (() => {
                             if (!(message.toleratedKeys && message.toleratedKeys.length))
                                 message.toleratedKeys = [];
                             message.toleratedKeys.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.warnings && message.warnings.length))
+                                message.warnings = [];
+                            message.warnings.push(reader.stringVerify());
                             continue;
                         }
                     }

@@ -168,7 +168,7 @@ describe('leaving Docker on hosts whose only runtime is its runc', function () {
     await install(await pathOf('crun'))
     const printed = await check(0)
     assert.ok(matchesPage(printed, guideAfter), printed)
-    assert.match(printed, /runc has started db\. Without Docker, they use skep's copy/)
+    assert.doesNotMatch(printed, /runc has started/)
   })
 
   it('does not take a Docker that it cannot reach for an empty one', async () => {

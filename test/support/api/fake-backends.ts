@@ -672,7 +672,6 @@ export function fakeDeps(): FakeDeps {
       pin: async (spec) => ({
         spec: { ...spec, task: withPinnedImage(spec.task, undefined) },
         warnings: [],
-        notices: [],
       }),
     },
     findClientStack: () => undefined,

@@ -83,10 +83,10 @@ describe('services and tasks in the API', () => {
     const { theControl: control } = daemon.deps.swarm
     const written = { ...control.services.get(id), warnings: ['risk'], notices: ['new'] }
     Object.assign(control, { createService: async () => written, updateService: async () => written })
-    for (const path of ['/services/create', `/services/${id}/update?version=1`]) {
+    const update = `/services/${id}/update?version=1`
+    for (const path of ['/services/create', update])
       assert.deepEqual((await call<Written>('POST', path, spec)).Warnings, ['risk'])
-      assert.deepEqual((await call<Written>('POST', path, spec, 'skep')).Warnings, ['risk', 'new'])
-    }
+    assert.deepEqual((await call<Written>('POST', update, spec, 'skep')).Warnings, ['risk', 'new'])
   })
 
   it('list the tasks of a removed service only until they have ended', async () => {

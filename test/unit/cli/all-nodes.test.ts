@@ -101,10 +101,7 @@ describe('--all-nodes', () => {
     await eventually('the new node is followed', () => lines.includes('n2:joined')).finally(() => own.close())
     assert.equal(await followed, 0)
     assert.deepEqual(lines, ['n1:a', 'n1:b', 'n1:c', 'n1:d', 'n2:joined'])
-    assert.equal(
-      bufferedText(stderr),
-      'WARNING: events are missing: node n1: the connection was lost\nnode n1 is back: its events follow\n',
-    )
+    assert.equal(bufferedText(stderr), 'WARNING: events are missing: node n1: the connection was lost\n')
   })
 
   it('refuses to follow the events of more than 500 nodes', async () => {

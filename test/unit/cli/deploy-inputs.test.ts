@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync, utime
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { loadCheckout } from '#cli/checkout/load-checkout.js'
+import { FileWarnings } from '#cli/stack/file-warnings.js'
 import { loadStackFile } from '#cli/stack/load.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
@@ -80,6 +81,29 @@ describe('the inputs that a stack remembers', function () {
       const { inputs: _, reading: _reading, ...stack } = tx.get('stack', 'shop') ?? assert.fail('no stack')
       tx.update('stack', stack)
     })
+
+  it('include the warnings about the file, which come once for each cause, and with every plan', async () => {
+    const deploy = async (more: object, flags = '-y'): Promise<string[]> => {
+      write({ 'compose.yml': { services: { web: { ...web, ...more } } } })
+      const output = await run(`deploy ${flags}`, flags === '--plan' ? 2 : 0)
+      return output.match(/^(WARNING: KEY|Ignoring .*)/gm) ?? []
+    }
+    write({ '.env': 'KEY=ab$cd\n' })
+    const ignored = { cpu_count: 1, develop: {} }
+    const both = ['WARNING: KEY', 'Ignoring unsupported options: cpu_count']
+    assert.deepEqual(await deploy(ignored), both)
+    assert.deepEqual(await deploy({ ...ignored, init: true }), [])
+    assert.deepEqual(await deploy(ignored, '--plan'), both)
+    assert.deepEqual(await deploy({ cpu_percent: 1 }), ['Ignoring unsupported options: cpu_percent'])
+    assert.deepEqual(await deploy(ignored), both.slice(1))
+  })
+
+  it('include no warning about a path that only differs by the clone', () => {
+    const first = new FileWarnings('/ci/1/shop', undefined)
+    assert.ok(first.isNews('KEY in /ci/1/shop/.env'))
+    const next = new FileWarnings('/ci/2/shop', { Variables: [], ToleratedKeys: [], Warnings: first.listDigests() })
+    assert.ok(!next.isNews('KEY in /ci/2/shop/.env'))
+  })
 
   describe('files and profiles', () => {
     beforeEach(() => {

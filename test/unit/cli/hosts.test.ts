@@ -60,7 +60,7 @@ describe('the checks of a host', () => {
       assert.equal(judge(usual, `release ${release}`, 'version crun   Candidate: (none)'), '')
       assert.match(warnings(usual, `release ${release}`), /but skep supports Debian 12 and 13/)
     }
-    assert.match(warnings('release debian 12'), /^df does not tell its free space/)
+    assert.equal(warnings('release debian 12'), '')
   })
 
   it("find its only address beside Docker's bridges, and ask which of several is meant", () => {

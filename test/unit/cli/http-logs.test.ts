@@ -77,7 +77,7 @@ describe('http logs', () => {
     await clock.advance(61_000)
     assert.equal(await code, 0)
     assert.deepEqual(lines, ['a/1', 'b/2', 'a/4', 'b/3'])
-    assert.match(bufferedText(stderr), /node b is down\nnode b is back/)
+    assert.match(bufferedText(stderr), /node b is down\n$/)
   })
 
   it('names the limit of headers for a request or response that the proxy could not read', async () => {

@@ -212,8 +212,7 @@ describe("the versions of a stack's images", () => {
       assert.deepEqual(await run(), ['a:1@1'])
       await compose('pull')
       newest = '3'
-      const warning = 'the command runs another build of image a:1. app_app keeps its own until it is deployed'
-      assert.deepEqual(await run(), ['a:1@2', warning])
+      assert.deepEqual(await run(), ['a:1@2'])
       assert.deepEqual(imagesOf('app'), ['a:1@1'])
     })
 

@@ -87,7 +87,7 @@ describe('pinning the image of a service', () => {
     })
     const pinning = pinner.pin(sent, stored, { wasLookedUp: false, isRollback: false, ...intent })
     if (silent.size > 0) await manager.pass(10_000, 1_000)
-    const { spec, warnings, notices } = await pinning
+    const { spec, warnings } = await pinning
     await (stored ? manager.updateSpec('web', () => spec) : manager.create('web', spec))
     await manager.store.update((tx) =>
       tx.update('service', { ...manager.service('web'), specChangedAtMs: manager.clock.nowMs() }),
@@ -96,7 +96,7 @@ describe('pinning the image of a service', () => {
     return {
       ids: pinnedIdsOf(spec.task),
       image: spec.task.container?.image,
-      said: [...warnings, ...notices].join('\n'),
+      said: warnings.join('\n'),
     }
   }
   const runningIds = (): string[] => manager.running('web').map(({ id }) => id)
@@ -134,7 +134,7 @@ describe('pinning the image of a service', () => {
     await put('n1', c)
     const { ids, said } = await write('n1', {}, { wasLookedUp: true })
     assert.deepEqual(ids, [c])
-    assert.match(said, /is pinned to build cccccccccccc of n1/)
+    assert.equal(said, '')
   })
 
   it('keeps the build through other updates, whatever the manager has under the name', async () => {
@@ -220,7 +220,7 @@ describe('pinning the image of a service', () => {
     await put('n2', b)
     const { ids, said } = await write('n1')
     assert.deepEqual(ids, [b])
-    assert.match(said, /pinned to build bbbbbbbbbbbb of n2/)
+    assert.equal(said, '')
   })
 
   it('does not go back to an older build while the manager with the newer one is silent', async () => {
@@ -285,7 +285,7 @@ describe('pinning the image of a service', () => {
     await write('n1')
     const { ids, said } = await write('n1', { pullPolicy: 'always' })
     assert.deepEqual(ids, [])
-    assert.match(said, /no longer runs the pinned build/)
+    assert.equal(said, '')
   })
 
   it('keeps the build for a rollback from prunes, and restores it for a client that sends the previous spec', async () => {

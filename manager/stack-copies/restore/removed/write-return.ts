@@ -61,7 +61,6 @@ export function* writeReturn(tx: WriteTx, deps: ChangeDeps, planned: StackReturn
   const ofMigrations = skipMigrations(tx, stack, listUnfinishedRuns(description.objects))
   dropSnapshot(tx, snapshot.id)
   const notes = [
-    `stack ${stack} comes back as it was removed at ${new Date(description.timeMs).toISOString()}`,
     ...describeLongRemoval(snapshot),
     ...planned.notes,
     ...ofMigrations,
@@ -75,7 +74,7 @@ function describeLongRemoval({ expiresAtMs, description }: StackSnapshot): strin
   const endMs = expiresAtMs - removalKeptForMs
   if (endMs - description.timeMs <= oneCommandMs) return []
   return [
-    `its removal went on until ${new Date(endMs).toISOString()}, and every service that was removed in that time comes back`,
+    `its removal went on until ${new Date(endMs).toISOString()}, and every service that was removed in that time comes back. Remove again what was meant to stay away`,
   ]
 }
 

@@ -84,7 +84,7 @@ export const setup = verb({
     await backUpNow(context, [], { isFirst: true })
     await warnOfGaps(context)
     print('Backups are scheduled for each night at 03:00 UTC, unless "x-backup" says otherwise.')
-    // The setup is complete without it.
+    // The backups are set up, also without this estimate.
     const forecast = await backupRuns.forecast().catch(() => undefined)
     if (forecast) print(describeForecast(forecast))
   },

@@ -121,9 +121,7 @@ class NodeLogReader {
   /** It runs beside the other nodes' reads, which a silent node would delay. */
   async checkIfBack(): Promise<void> {
     const page = this.isMissing && (await this.fetch({ tail: 0 }).catch(() => undefined))
-    if (!page || !this.isMissing) return
-    this.isMissing = false
-    this.printNotice(`node ${this.deps.member.name} is back: its requests follow`)
+    if (page) this.isMissing = false
   }
 
   private async fetch(query: HttpLogQuery): Promise<HttpLogPage> {

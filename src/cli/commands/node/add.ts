@@ -5,7 +5,7 @@ import { defaults } from '#model/defaults.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
-import { Faults, warn } from '../../hosts/faults.js'
+import { Faults } from '../../hosts/faults.js'
 import { findSourceAddress, resolveAddress, splitPort } from '../../hosts/host-addresses.js'
 import { readFacts } from '../../hosts/host-facts.js'
 import { adviseOtherAddress } from '../../hosts/manager-address.js'
@@ -188,11 +188,9 @@ async function checkHost(
 
 const managerAddressOf = (node: Node): ReturnType<typeof splitPort> => splitPort(node.ManagerStatus?.Addr ?? '')
 
-/** The present nodes. One that is down or has no login must not keep its replacement out, so that is only a warning. */
+/** The present nodes. One that is down or has no login must not keep its replacement out, so that is no error. */
 async function reachOthers(context: Context, nodes: readonly Node[], { dataPathPort }: Destination): Promise<Peer[]> {
   const ready = nodes.filter(({ Status: status }) => status?.State === 'ready')
-  for (const node of nodes)
-    if (!ready.includes(node)) warn(context, nameOf(node), 'it is down, so its ports are not checked')
   const unchecked = new Faults()
   const reached = await reachNodes(context, ready, unchecked)
   const peers = await Promise.all(

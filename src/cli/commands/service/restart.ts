@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { flag } from '#base/flags.js'
 import type { EngineApi } from '#client/engine.js'
-import { hasPinnedImage, prepareRestart } from '#client/service-images.js'
+import { prepareRestart } from '#client/service-images.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { TaskSpec } from '#model/engine-api/swarm.js'
 import { verb } from '../../command.js'
@@ -25,7 +25,7 @@ export const restart = verb({
     const { api } = context
     const service = await api.services.inspect(ref)
     const prepared = prepareRestart(service)
-    const ofImage = [...warnOfLooseImage(service), ...(await warnOfUnfinishedUpdate(api, service))]
+    const ofImage = await warnOfUnfinishedUpdate(api, service)
     const submitted = await editService(context, prepared, flags)
     if (typeof submitted === 'number') return submitted
     const { warnings, rollout } = submitted
@@ -48,11 +48,4 @@ async function warnOfUnfinishedUpdate(
   return [
     `the restart resumes the paused update of ${name} to image ${image}. To go back instead, use "skep service rollback ${name}"`,
   ]
-}
-
-/** A restart cannot keep an image that is only a tag. */
-function warnOfLooseImage(service: SwarmService): string[] {
-  const image = service.Spec?.TaskTemplate?.ContainerSpec?.Image ?? ''
-  if (image.includes('sha256:') || hasPinnedImage(service)) return []
-  return [`image ${image} is not pinned, so each new task runs the image that its node has or pulls under that name`]
 }

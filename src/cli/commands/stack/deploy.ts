@@ -9,7 +9,7 @@ import type { Context } from '../../context.js'
 import { applyFlags, followStack, isDetached } from '../../stack/apply.js'
 import { deployStack } from '../../stack/deploy.js'
 import { configText } from '../../stack/config.js'
-import { listIgnoredSettings, warnOfFile } from '../../stack/file-warnings.js'
+import { listFileWarnings, listIgnoredSettings } from '../../stack/file-warnings.js'
 import type { StackFile } from '../../stack/load.js'
 import { findStackOfFiles } from '../../stack/own-stack/resolve.js'
 import { readSettingsOf, readStackFile } from '../../stack/read-file.js'
@@ -95,7 +95,7 @@ export const config = verb({
     const interpolate = !flags['skip-interpolation']
     const project = await load(context, flags, interpolate)
     const text = await configText(project, interpolate)
-    warnOfFile(context, project)
+    warn(context, listFileWarnings(project))
     warn(
       context,
       limited(

@@ -31,7 +31,10 @@ export const snapshot = verb({
     // A script that goes on would change data of which it has no snapshot.
     if (error !== '')
       throw conflict(`The snapshot is not complete, because ${error}. Free some space, and take another.`)
-    if (Lacks.length > 0) context.stderr.write(escapeInLines(`warning: it lacks ${listSome(Lacks, 10)}\n`))
+    if (Lacks.length > 0)
+      context.stderr.write(
+        escapeInLines(`warning: it lacks ${listSome(Lacks, 10)}. Copy that yourself before you change it\n`),
+      )
   },
 })
 

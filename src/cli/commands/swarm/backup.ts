@@ -61,7 +61,8 @@ export async function writeBackup(context: Context, path: string, passphrase: st
   if (!summary.Confirmed) stderr.write(`WARNING: ${unconfirmed}\n`)
 }
 
-const unconfirmed = 'the manager that wrote the backup had no quorum, so the backup may lack the latest changes.'
+const unconfirmed =
+  'the manager that wrote the backup had no quorum, so the backup may lack the latest changes. Make another once the swarm has a leader.'
 
 /** A file in place of the link would stay on this host's disk, and the link's target would grow old unnoticed. */
 function followLink(path: string): string {

@@ -7,7 +7,6 @@ import { retryUpdate } from '../../retry-update.js'
 import { checkRights } from '../../rights.js'
 import { warnOfProxies } from '../../route-urls.js'
 import { warnOfCronjobZone } from './cronjob-flags.js'
-import { mtuWarnings } from './mtu-warnings.js'
 import { applySwarmFlags, swarmSpecFlags } from './spec-flags.js'
 
 export const joinToken = verb({
@@ -78,7 +77,6 @@ export const update = verb({
       await api.swarm.update(version?.Index ?? 0, spec)
     })
     stdout.write('Swarm updated.\n')
-    if (flags['data-path-mtu'] !== undefined) context.stderr.write(mtuWarnings(await api.nodes.list()))
     if (given.has('http-port') || given.has('https-port'))
       warnOfProxies(context, await api.http.listProxyProblems({ ports: true }).catch(() => []))
     const [oldPort, port] = [before?.Skep?.API?.Port, flags['api-port']]

@@ -28,7 +28,9 @@ export const doctor = verb({
     "Checks the host of the daemon, even if the daemon is not running. On a manager, also checks every node, the tasks and updates of every service, the proxies, DNS names and certificates of HTTP routes, whether each route and published port answers, and whether a host's firewall closes it. Over ssh or TCP, it also tries the public sites from this computer. Exits with 1 if there is a problem. Warnings do not change the exit code.",
   flags: {
     format: flag.string('Print as "text" or "json"', { default: 'text' }),
-    ports: flag.bool('List the open ports of every node instead, and exit with 1 if those of a node are unknown'),
+    ports: flag.bool(
+      'List the open ports of every node instead, regardless of firewalls, and exit with 1 if those of a node are unknown',
+    ),
   },
   async run({ context, flags }) {
     if (flags.format !== 'text' && flags.format !== 'json')

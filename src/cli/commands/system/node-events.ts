@@ -6,7 +6,6 @@ import type { SystemClient } from '#client/system.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import { limitRequests, listMembers, nodeErrorText, type SwarmMember } from '../../all-nodes.js'
 import type { Context } from '../../context.js'
-import { escapeControls } from '../../terminal-text.js'
 
 /** `Node` is empty for an event of the swarm. */
 export type NodeEvent = EventMessage & { Node: string }
@@ -135,7 +134,6 @@ class NodeEvents {
     const { stderr } = this.context
     try {
       const events = await opening
-      if (follower.isMissing) stderr.write(`node ${escapeControls(name)} is back: its events follow\n`)
       follower.isMissing = false
       const printed = { timeNano: 0, count: 0, ...follower.last }
       for await (const event of events) {

@@ -128,7 +128,7 @@ export async function removeContainersFromSkep(swarms: Swarms, entry: Entry): Pr
     // A stack has replaced the bridges by these. The managers hear of a container's end a moment later.
     const removeOverlays = (): Promise<string[]> => removeNetworks(host, 'skep', entry).then(() => [])
     await waitUntil(swarms.context, detachMaxMs, removeOverlays).catch((thrown: unknown) =>
-      swarms.context.stderr.write(`Warning: skep keeps a network: ${messageOf(thrown)}\n`),
+      swarms.context.stderr.write(`Warning: skep keeps a network, which you have to remove: ${messageOf(thrown)}\n`),
     )
   })
 }

@@ -57,7 +57,6 @@ export async function checkRemoval(
     const { Breaks, Unknown } = survey.facts.Jobs
     verdict.breaks.push(...Breaks)
     verdict.unknown.push(...Unknown)
-    verdict.note.push(...survey.facts.Notes)
     checkLeftInDocker(survey, entries, skepsVolumes, verdict)
     checkDependents(survey.facts.Dependents, survey, verdict)
     checkDependents(ofSwarm, survey, swarm)

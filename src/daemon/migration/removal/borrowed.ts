@@ -3,7 +3,7 @@ import { asSentence } from '#base/sentence.js'
 import { wantsInit } from '#engine/containers/life/container-spec.js'
 import { groupByRuntime, refreshPrograms } from '#engine/containers/life/installed-programs.js'
 import { pluginFolders } from '#engine/plugin-protocol/plugin-discovery.js'
-import { isDockersProgram, type RemovalFacts } from '#model/hosts/docker-removal.js'
+import { isDockersProgram } from '#model/hosts/docker-removal.js'
 import { hostPrograms } from '#model/hosts/host-programs.js'
 import { describeContainers } from '../../doctor/runtime-findings.js'
 import { describeLack } from '../../host-lack.js'
@@ -12,17 +12,15 @@ import { findMissingFiles } from '../../missing-files.js'
 import type { RemovalDeps } from './removal-facts.js'
 import { listIfPresent } from './stored-in-docker.js'
 
-type Sentences = Pick<RemovalFacts, 'Breaks' | 'Notes'>
-
 /** Finds the programs, certificates and plugins of Docker that skepd uses by default. */
-export async function findBorrowed(deps: RemovalDeps): Promise<Sentences> {
-  const { Breaks, Notes } = await checkRuntime(deps)
+export async function findBorrowed(deps: RemovalDeps): Promise<string[]> {
+  const ofRuntime = await checkRuntime(deps)
   const others = await Promise.all([checkInit(deps), checkCertificates(deps), checkPlugins(deps)])
-  return { Breaks: [...Breaks, ...others.flat()], Notes }
+  return [...ofRuntime, ...others.flat()]
 }
 
 /** runc counts as Docker's: its package brings it or depends on it, and takes it away again. */
-async function checkRuntime({ config, parts: { engine, programs } }: RemovalDeps): Promise<Sentences> {
+async function checkRuntime({ config, parts: { engine, programs } }: RemovalDeps): Promise<string[]> {
   const { context } = engine
   await refreshPrograms(context)
   const Breaks = programs.missing.map((lack) => asSentence(`skepd already lacks something. ${describeLack(lack)}`))
@@ -33,12 +31,10 @@ async function checkRuntime({ config, parts: { engine, programs } }: RemovalDeps
     Breaks.push(`skep starts containers with runc, which is removed with Docker. ${remedy}`)
   }
   const onRunc = groupByRuntime(engine.all()).get('runc')
-  if (!onRunc) return { Breaks, Notes: [] }
-  const subject = `runc has started ${describeContainers(onRunc)}.`
-  if (context.runtimes.hasSpare('runc'))
-    return { Breaks, Notes: [`${subject} Without Docker, they use skep's copy of it until their next restart.`] }
+  // skep's own copy of runc serves such containers until their next restart.
+  if (!onRunc || context.runtimes.hasSpare('runc')) return Breaks
   const effect = 'Their health checks and "exec" need it. Recreate them once crun is installed.'
-  return { Breaks: [...Breaks, `${subject} ${effect}`], Notes: [] }
+  return [...Breaks, `runc has started ${describeContainers(onRunc)}. ${effect}`]
 }
 
 /** An `init-path` is checked with the other settings. */

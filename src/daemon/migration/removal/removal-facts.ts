@@ -46,6 +46,6 @@ export async function readRemovalFacts(
     ServesSocket: config.host.some((host) => isSameSocket(host.replace(/^unix:\/\//, ''), socket)),
     Dependents: await listDependents(deps, locate),
     Jobs: await findDockerCalls(new JobFiles('/', locate)),
-    ...(await findBorrowed(deps)),
+    Breaks: await findBorrowed(deps),
   }
 }

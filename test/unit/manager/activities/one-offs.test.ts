@@ -105,7 +105,7 @@ describe('a one-off command', () => {
       await update('--image db:bad')
       assert.deepEqual(await imageAndWarnings(), [
         'db:bad',
-        'the command runs the newest version of db (image db:bad), whose update is paused. The service still uses an earlier one (image db:1)',
+        'the command runs the newest version of db (image db:bad), whose update is paused. The service still uses an earlier one (image db:1). To run that one, roll the service back first',
       ])
     })
 
@@ -121,7 +121,7 @@ describe('a one-off command', () => {
       await update('--image db:bad --update-failure-action rollback')
       assert.deepEqual(await imageAndWarnings(), [
         'db:1',
-        'the last update of db was rolled back, so the command runs the version before it (image db:1)',
+        'the last update of db was rolled back, so the command runs the version before it (image db:1). For the newer one, use compose run in its project',
       ])
     })
   })

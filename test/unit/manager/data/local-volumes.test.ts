@@ -447,17 +447,20 @@ describe('a service with a local volume', () => {
         return changes.flatMap(({ warnings }) => warnings).join('\n')
       }
       assert.equal(await plan({}), '')
-      assert.equal(await plan({ source: 'new' }), 'the volume new of db starts empty')
+      assert.equal(
+        await plan({ source: 'new' }),
+        'the volume new of db starts empty. If it should have data, check its name',
+      )
       assert.match(await plan({ source: 'twice' }), /starts empty if its task goes to n3, though .* on n1, n2:/)
       assert.match(
         await plan({ ...perSlot, ...replicas(2) }),
-        /data-1 of db starts empty\n.*data-2 of db starts empty$/,
+        /^.*data-1 of db starts empty.*\n.*data-2 of db starts empty.*$/,
       )
       await deploy('db')
       assert.equal(await plan({ image: 'db:2' }), '')
       assert.match(await plan({ source: 'other', on: 'n1' }), /other of db starts empty, though .* on n2:/)
       await setState('n2', 'down')
-      assert.match(await plan({ source: 'other' }), /starts empty. It was not looked for on n2$/)
+      assert.match(await plan({ source: 'other' }), /starts empty. .*check n2, where it was not looked for$/)
       await deploy('db', replicas(0))
       assert.equal(await plan({}), '')
       present.n1.length = 0
@@ -502,16 +505,17 @@ describe('a service with a local volume', () => {
       assert.ok((await listEmpty()).includes('the volume second of shop_d starts empty'))
     })
 
-    it('is a notice if it is new, and a warning if its data may be elsewhere', async () => {
+    it('is no news for a new service, a notice in an update, and a warning if its data may be elsewhere', async () => {
       await haveVolumes({ n1: [], n2: ['other'], n3: [] })
       const create = async (name: string, settings: Settings) => {
         const { warnings, notices } = await control.createService(withVolume(name, settings))
         return { warnings: warnings?.length, notices }
       }
-      assert.deepEqual(await create('a', { source: 'new' }), {
-        warnings: undefined,
-        notices: ['the volume new of a starts empty'],
-      })
+      assert.deepEqual(await create('a', { source: 'new' }), { warnings: undefined, notices: undefined })
+      await deploy('idle', { source: 'first', ...replicas(0) })
+      const { id, meta } = await control.getService('idle')
+      const { notices } = await control.updateService(id, meta.version, withVolume('idle', { source: 'typo' }), false)
+      assert.match(String(notices), /^the volume typo of idle starts empty/)
       assert.deepEqual(await create('b', { source: 'other', on: 'n1' }), { warnings: 1, notices: undefined })
       await setState('n2', 'down')
       assert.deepEqual(await create('c', { source: 'unknown' }), { warnings: 1, notices: undefined })

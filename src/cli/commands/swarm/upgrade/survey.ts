@@ -126,7 +126,6 @@ function checkHost(
   else if (isPackaged(target)) {
     if (!goesBack || isAhead(target, version)) packages.check(context, target, faults)
   } else if (release !== version) faults.add(name, `its skep is not from the Debian package: ${byHand}`)
-  else warn(context, name, `its skep ${release} is not from the Debian package, and stays as it is`)
 }
 
 /** The upgrade steps of CHANGELOG.md that the swarm's state shows to be open. */

@@ -183,14 +183,7 @@ describe('merged logs, from the agents to the reader', () => {
     await logs.waitForLines(3)
     assert.deepEqual(
       [logs.lines(), logs.warnings(), logs.reader.done],
-      [
-        ['1', '3', '2'],
-        [
-          'lines are missing: node n2 is not available',
-          'node n2 is back: its lines follow, later than those of others',
-        ],
-        false,
-      ],
+      [['1', '3', '2'], ['lines are missing: node n2 is not available'], false],
     )
   })
 

@@ -154,7 +154,7 @@ describe('the state of backups', () => {
       assert.equal(await readMessages(), 'shop has no backup of /srv/db, rows yet.')
       await record('shop', {}, { skipped: [{ nodeId: 'n1', name: directory.name, reason: 'too-large' }] })
       assert.match(await readMessages(), /^The backups of shop leave out \/srv\/db, because it is too large/)
-      assert.match(noteMissingBackups(view(), view(), 'shop', false, 0).join(), /leave out \/srv\/db/)
+      assert.deepEqual(noteMissingBackups(view(), view(), 'shop', false, 0), [], 'no deployment repeats the problem')
       assert.deepEqual(summarize().Missing, ['/srv/db'])
     })
 
