@@ -200,7 +200,9 @@ function withNewestSettings(node: Node, { copySettings, ...description }: NodeDe
 }
 
 const bootIdLengthMax = 64
-const problemLengthMax = 1000
+const problemLengthMax = 300
+/** It has commands, which must not be cut off. */
+const proxyProblemLengthMax = 1000
 /** The longest spelling of an IPv6 address with a prefix is shorter. */
 const subnetLengthMax = 64
 const keyDigestLengthMax = 64
@@ -267,10 +269,10 @@ function sanitizeDescription({
       proxyFault: {
         ...proxyFault,
         cause: boundText(proxyFault.cause, problemLengthMax),
-        remedy: boundText(proxyFault.remedy, problemLengthMax),
+        remedy: boundText(proxyFault.remedy, proxyProblemLengthMax),
       },
     }),
-    ...(proxyProblem !== undefined && { proxyProblem: boundText(proxyProblem, problemLengthMax) }),
+    ...(proxyProblem !== undefined && { proxyProblem: boundText(proxyProblem, proxyProblemLengthMax) }),
   }
 }
 

@@ -52,9 +52,7 @@ export function withSeal(
     egressNetwork: membersOf(tx, stack, 'network').find((one) => one.spec.name === egressNetworkNameOf(stack))?.id,
   })
   const warning = `service ${spec.name} runs without ${losses.join(', ')}, because ${stack} is a sealed copy`
-  // Each deployment of the file sends the same again.
-  const isNews = losses.length > 0 && (!present || isEdit)
-  const warnings = [...(isNews ? [warning] : []), ...warnOfNewAddresses(seal, spec, present)]
+  const warnings = [...(losses.length > 0 ? [warning] : []), ...warnOfNewAddresses(seal, spec, present)]
   // The store and the loops recognize an unchanged task by its identity.
   return { spec: deepEqual(spec, given) ? given : spec, warnings }
 }

@@ -1,6 +1,8 @@
 import { boundText } from '#base/bounded-text.js'
 import { withoutSecrets } from './problem-text.js'
 
+const textLengthMax = 1_000
+
 /** The words after which an error quotes a health check, a template or a hook. All that follows counts as private. */
 const privateStart = /(unhealthy container):|(invalid template) (?:"|in )|((?:post_start|pre_stop) hook) "/i
 
@@ -17,5 +19,5 @@ export function withoutQuotedOutput(text: string): string {
  * because this also removes all that follows the output.
  */
 export function publicText(text: string): string {
-  return boundText(withoutSecrets(withoutQuotedOutput(text)))
+  return boundText(withoutSecrets(withoutQuotedOutput(text)), textLengthMax)
 }
