@@ -42,7 +42,6 @@ import { recordReading } from '../stacks/reading.js'
 import { recordChanges } from '../stacks/record.js'
 import { hasDefaults, turnOnDefaults } from '../stacks/rules/defaults.js'
 import { membersOf } from '../stacks/rules/members.js'
-import { noteLateBackup } from '../stack-copies/rules/backup-summary.js'
 import { noteMissingBackups } from '../stack-copies/rules/missing-backups.js'
 import { findBackupPlace } from '../stack-copies/rules/place.js'
 import { findObstacle, listSteeringNotes } from '../stacks/steering.js'
@@ -144,25 +143,16 @@ export function* writeChanges(
     isFile && (hasDefaults(tx, stack) || request.firstTasks?.length)
       ? noteMissingBackups(tx.base, tx, stack, !hasDefaults(tx.base, stack), origin.nowMs)
       : []
-  // A deployment ends with the stack's open problems, of which a late backup is one.
-  const ofLateBackup = isFile && hasDefaults(tx, stack) ? noteLateBackup(tx, stack, origin.nowMs) : []
   const bringsData =
     Boolean(request.firstTasks?.length) ||
     deployment.presentVolumes.length > 0 ||
     Object.keys(request.filledVolumes ?? {}).length > 0
   // A stack that starts empty has nothing to lose yet, and `status` says that it has no backup.
   const isSetupDue = isNew && !bringsData && !findBackupPlace(tx)
-  const known =
-    unsaved.length > 0 && !isNew ? noteMissingBackups(tx.base, tx.base, stack ?? '', false, origin.nowMs) : []
   const said = withNotes(
     { ...remarks },
-    [...(outcome.notes ?? []), ...listSteeringNotes(tx, request), ...ofData, ...unsaved, ...ofLateBackup],
-    [
-      ...(rollback?.routineNotes ?? []),
-      ...ofData,
-      ...unsaved.filter((note) => isSetupDue || known.includes(note)),
-      ...ofLateBackup,
-    ],
+    [...(outcome.notes ?? []), ...listSteeringNotes(tx, request), ...ofData, ...unsaved],
+    [...(rollback?.routineNotes ?? []), ...ofData, ...(isSetupDue ? unsaved : [])],
   )
   return { ...outcome, risks, ...said, ...(revision !== undefined && { revision }) }
 }

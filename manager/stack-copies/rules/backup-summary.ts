@@ -1,6 +1,6 @@
 import type { BackupSummary } from '#model/backups/backup-summary.js'
 import { newestBackupOf, wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
-import { backupStatusOf, describeLateBackup, type BackupStatus } from '#model/data/backup-status.js'
+import { backupStatusOf, type BackupStatus } from '#model/data/backup-status.js'
 import type { Service } from '#model/service.js'
 import { encodeCopySummary, summarizeCopy } from '#model/stacks/copy-summary.js'
 import { holdsBackup } from './backup-hold.js'
@@ -24,14 +24,6 @@ export function stackBackupStatusOf(tx: ReadTx, record: StackBackupRecord, nowMs
 export function findSwarmBackupStatus(tx: ReadTx, nowMs: number): BackupStatus | undefined {
   const record = tx.get('stackBackup', wholeSwarm)
   return record && stackBackupStatusOf(tx, record, nowMs)
-}
-
-/** For the end of a deployment, because its user may never look at the problems. */
-export function noteLateBackup(tx: ReadTx, stack: string, nowMs: number): string[] {
-  const record = tx.get('stackBackup', stack)
-  const status = record && stackBackupStatusOf(tx, record, nowMs)
-  if (status?.State !== 'failed' && status?.OverdueSince === undefined) return []
-  return [`the backup of ${stack} ${describeLateBackup(status)} See "skep status"`]
 }
 
 /** For a service outside stacks, pass `wholeSwarm` and that service. */

@@ -326,7 +326,7 @@ describe('a service with a local volume', () => {
     const services = [withVolume('db', { on: 'n2' })]
     const { changes } = await control.plan({ secrets: [], configs: [], networks: [], services, removedServices: [] })
     assert.deepEqual(changes[0]?.warnings, [
-      'db starts without the data of the volume data, which is on n1. Its constraints exclude that node',
+      'db starts without the data of the volume data, which is on n1. Its constraints exclude that node: change them, or move the volume',
     ])
   })
 

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { stackBackupMetrics } from '#daemon/metrics/backup-metrics.js'
 import { setScheduleHold } from '#manager/activities/rules/schedule-hold.js'
-import { noteLateBackup, summarizeBackups } from '#manager/stack-copies/rules/backup-summary.js'
+import { summarizeBackups } from '#manager/stack-copies/rules/backup-summary.js'
 import { noteMissingBackups } from '#manager/stack-copies/rules/missing-backups.js'
 import { listSavedServices } from '#manager/stack-copies/rules/policy.js'
 import { startRestore } from '#manager/stack-copies/rules/restores.js'
@@ -164,14 +164,12 @@ describe('the state of backups', () => {
       assert.deepEqual(await listIds(), ['backup-late/shop'])
       assert.match(await describeDirectory(), /^kept.*last run has failed/)
       assert.match(stackBackupMetrics(view(), manager.clock.nowMs()), /^skep_stack_backup_failed\{stack="shop"\} 1$/m)
-      assert.match(noteLateBackup(view(), 'shop', manager.clock.nowMs()).join(), /has failed. N1 has no restic/i)
     })
 
     it('is a problem once a forgotten hold has cost a backup, also if the schedule changes', async () => {
       await record('shop', { goodMs: manager.clock.nowMs() - 500 * hourMs })
       await manager.store.update((tx) => setScheduleHold(tx, true, manager.clock.nowMs()))
       assert.deepEqual([await listIds(), summarize().State], [['schedules-held'], 'held'])
-      assert.deepEqual(noteLateBackup(view(), 'shop', manager.clock.nowMs()), [])
       const [, late] = await judge(26 * hourMs)
       assert.deepEqual([late?.code, late?.level], ['backup-late', 'problem'])
       assert.match(`${late?.message} ${late?.remedy}`, /^The backup of stack shop is overdue.*"skep swarm resume"/)
