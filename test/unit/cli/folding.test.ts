@@ -67,18 +67,18 @@ describe('what folds away on a terminal', () => {
   it('is the line of each new service, but not its warnings or why it cannot start', () => {
     type Change = ChangePlanJson['Changes'][number]
     const create = (name: string, more: Partial<Change> = {}): Change => ({
-      ...{ Kind: 'service', Name: `shop_${name}`, Action: 'create', Differences: [], Defaults: 'stop-first' },
+      ...{ Kind: 'service', Name: `shop_${name}`, Action: 'create', Differences: [] },
       ...{ Replaced: 0, Started: 1, Stopped: 0, Parallelism: 1, StartFirst: false, HasVolumes: false },
       ...{ Problem: '', WaitsFor: '', Warnings: [], ...more },
     })
     const linesOf = (...changes: Change[]): string[] =>
       planLines({ Id: '', Errors: [], Concerns: [], Changes: joinNewServices(changes) }, 'shop_')
     const [web, db] = [create('web', { Started: 2 }), create('db', { Warnings: ['its volume starts empty'] })]
-    assert.deepEqual(linesOf(web, create('big', { Problem: 'no node', Defaults: '' }), create('worker'), db), [
+    assert.deepEqual(linesOf(web, create('big', { Problem: 'no node' }), create('worker'), db), [
       'web, worker, db: new (starts 4 tasks)',
       'big: new (starts 1 task). New tasks cannot start yet: no node',
       'warning: its volume starts empty',
     ])
-    assert.equal(linesOf(web, db).length, 5)
+    assert.equal(linesOf(web, db).length, 3)
   })
 })
