@@ -1,3 +1,4 @@
+import { rfc3339 } from '#base/clock.js'
 import type { Actor } from '#model/access/actor.js'
 import type { ClusterEvent } from '#model/control.js'
 import type { Stack, StoredRevision } from '#model/stacks/stack-record.js'
@@ -7,10 +8,14 @@ import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
 import { publicText } from '#model/monitoring/public-text.js'
 
-/** The attribute `actor`: `user:NAME`, `socket`, `tls:NAME`, `loop:NAME`, `follower:git` or `follower:image`, if it is known. */
-export function actorAttribute(actor: Actor | undefined): Record<string, string> {
+/**
+ * The attribute `actor`: `user:NAME`, `socket`, `tls:NAME`, `loop:NAME`, `follower:git` or `follower:image`, if it is known.
+ * `client` is what a client of the socket calls itself.
+ */
+export function actorAttributes(actor: Actor | undefined): Record<string, string> {
   if (!actor || actor.kind === 'unknown') return {}
-  return { actor: actor.kind === 'socket' ? actor.kind : `${actor.kind}:${actor.name}` }
+  if (actor.kind !== 'socket') return { actor: `${actor.kind}:${actor.name}` }
+  return { actor: actor.kind, ...(actor.name !== undefined && { client: actor.name }) }
 }
 
 /** One event for each revision of a stack that has begun, or has got another outcome. */
@@ -18,7 +23,7 @@ export function deploymentEvents(old: Stack | undefined, { id, meta, revisions }
   const outcomes = new Map(old?.revisions.map(({ number, outcome }) => [number, outcome]))
   return revisions
     .filter(({ number, cause, outcome }) => cause !== 'found' && outcomes.get(number) !== outcome)
-    .map(({ number, cause, outcome, actor, commit, rollbackTo, ...verdict }) => ({
+    .map(({ number, cause, outcome, actor, commit, rollbackTo, restoredTimeMs, ...verdict }) => ({
       table: 'daemon',
       action: 'deploy',
       id,
@@ -28,9 +33,10 @@ export function deploymentEvents(old: Stack | undefined, { id, meta, revisions }
         revision: String(number),
         cause,
         outcome,
-        ...actorAttribute(actor),
+        ...actorAttributes(actor),
         ...(commit !== undefined && { commit }),
         ...(rollbackTo !== undefined && { rollbackTo: String(rollbackTo) }),
+        ...(restoredTimeMs !== undefined && { moment: rfc3339(restoredTimeMs) }),
         ...verdictAttributes({ outcome, ...verdict }),
       },
     }))

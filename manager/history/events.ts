@@ -1,3 +1,4 @@
+import { rfc3339 } from '#base/clock.js'
 import type { Actor } from '#model/access/actor.js'
 import type { Cluster } from '#model/cluster.js'
 import type { ClusterEvent } from '#model/control.js'
@@ -21,10 +22,11 @@ import { publicText } from '#model/monitoring/public-text.js'
 import { failureOfDecision } from '#model/monitoring/failure-of.js'
 import { isValidAt, lastValidityOf } from '#pki/certificate-grace.js'
 import { wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
-import { actorAttribute, deploymentEvents } from './deployment-events.js'
+import { actorAttributes, deploymentEvents } from './deployment-events.js'
 import { maintenanceEvents } from './maintenance-events.js'
 import { moveEvents } from './move-events.js'
 import { problemEvents } from './problem-events.js'
+import { restoreEvents } from './restore-events.js'
 import type { StoreEvent, TableName } from '../store/store.js'
 
 export const tablesWithEvents: readonly TableName[] = [
@@ -42,12 +44,14 @@ export const tablesWithEvents: readonly TableName[] = [
   'acmeAccount',
   'stack',
   'stackGrants',
+  'stackRestore',
   'problem',
 ]
 
 export function hasEvents(change: StoreEvent): boolean {
   if (change.table === 'cluster') return changedSwarmSettings(change.old, change.object).length > 0
   if (change.table === 'stackGrants') return maintenanceEvents(change, 0).length > 0
+  if (change.table === 'stackRestore') return eventsOf(change, 0).length > 0
   return change.table !== 'task' && (tablesWithEvents as readonly string[]).includes(change.table)
 }
 
@@ -57,7 +61,7 @@ export function eventsOf(event: StoreEvent, nowMs: number, actor?: Actor): Clust
   if (found) {
     // A loop writes the status of other services in the transaction in which it changes the spec of one.
     const keepsSpec = event.table === 'service' && event.old?.spec === event.object.spec
-    if (!keepsSpec) Object.assign(found.attributes, actorAttribute(actor))
+    if (!keepsSpec) Object.assign(found.attributes, actorAttributes(actor))
     return event.table === 'service' && event.old ? withDecisions(found, event.old, event.object) : [found]
   }
   if (event.table === 'stackGrants') return maintenanceEvents(event, nowMs, actor)
@@ -76,6 +80,8 @@ export function eventsOf(event: StoreEvent, nowMs: number, actor?: Actor): Clust
       return certificateEvents(event)
     case 'stack':
       return deploymentEvents(event.old, event.object)
+    case 'stackRestore':
+      return restoreEvents(event.old, event.object)
     case 'problem':
       return problemEvents(event.old, event.object, nowMs)
     default:
@@ -159,13 +165,15 @@ function stackBackupEvents(old: StackBackupRecord | undefined, record: StackBack
     schedule,
     ...(last && { last: { id: last.id, repository: schedule.settings.repository } }),
   })
+  // The run ends later than the moment by which users know its backup.
+  const ofMoment = record.last && { moment: rfc3339(record.last.timeMs) }
   return backupEventsOf(old && withRepository(old), withRepository(record)).map((attributes) => ({
     table: 'daemon',
     action: 'backup',
     id,
     name: id === wholeSwarm ? 'swarm' : id,
     timeMs: meta.updatedAtMs,
-    attributes,
+    attributes: { ...attributes, ...('backup' in attributes && ofMoment) },
   }))
 }
 

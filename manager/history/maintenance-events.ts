@@ -1,7 +1,7 @@
 import type { Actor } from '#model/access/actor.js'
 import type { ClusterEvent } from '#model/control.js'
 import { deepEqual } from '#model/schema/equality.js'
-import { actorAttribute } from './deployment-events.js'
+import { actorAttributes } from './deployment-events.js'
 import type { StoreEvent } from '../store/store.js'
 
 const noPage = new Uint8Array()
@@ -21,7 +21,7 @@ export function maintenanceEvents(
     state: next?.maintenance ? 'on' : 'off',
     ...(allow && { allow }),
     ...(hasNewPage && { page: next?.page ? 'changed' : 'removed' }),
-    ...actorAttribute(actor),
+    ...actorAttributes(actor),
   }
   return [{ table: 'daemon', action: 'maintenance', id, name: id, timeMs: next ? meta.updatedAtMs : nowMs, attributes }]
 }

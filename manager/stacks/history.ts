@@ -107,13 +107,12 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
         undoesFailure: _own,
         faultsBefore: _before,
         answersBefore: _answers,
-        restoredTimeMs,
         ...revision
       }) => {
         const undo = revisions.find(({ number, actor }) => number === revision.number + 1 && isUndoActor(actor))
         const afterRollback = findVerdictAfter(revision, undo, revision.number === last?.number)
         const summary = summarize(name, changes.get(revision.number)) || 'no changes'
-        const ofReturn = describeReturn(revision.rollbackTo, restoredTimeMs)
+        const ofReturn = describeReturn(revision.rollbackTo, revision.restoredTimeMs)
         const snapshot = snapshots.get(revision.number)
         return {
           ...revision,

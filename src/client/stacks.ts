@@ -8,6 +8,7 @@ import type { BuildLogJson } from '#model/stacks/source-build.js'
 import type { SourceChangeJson, SourceJson } from '#model/stacks/source-requests.js'
 import type { StackInputsJson } from '#model/stacks/stack-inputs.js'
 import type { MaintenanceRequestJson, MaintenanceResultJson } from '#model/stacks/stack-maintenance.js'
+import type { StackOperationsJson } from '#model/stacks/stack-operations.js'
 import type { ConflictQuery } from '#model/images/shipped-volume.js'
 import type { StackVerdictJson } from '#model/stacks/proof.js'
 import type { StopRequestJson } from '#model/services/stop.js'
@@ -22,6 +23,10 @@ export class StacksClient {
   /** Each with only its newest revision. */
   list(): Promise<StackJson[]> {
     return this.client.json<StackJson[]>('GET', '/skep/v1/stacks')
+  }
+
+  listOperations(): Promise<StackOperationsJson[]> {
+    return this.client.json<StackOperationsJson[]>('GET', '/skep/v1/operations')
   }
 
   inspect(name: string): Promise<StackJson> {

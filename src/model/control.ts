@@ -292,9 +292,9 @@ export interface ClusterEvent {
    * `move`, `promote`: one has reached another phase. `failover`: one has its verdict.
    * `set-aside`: the source of a takeover has returned. `backup`,
    * `copy`: a backup or a standby copy is done, has failed or is overdue. `certificate`: one for an HTTP route was issued,
-   * has failed or ends soon. `deploy`: a stack's revision has begun or ended. `maintenance`: a stack's has changed.
-   * `problem`: one has started or ended. The type of the last four is `daemon`, because some of Docker's SDKs refuse types
-   * that they do not know.
+   * has failed or ends soon. `deploy`, `restore`: a stack's revision or restore has begun or ended. `maintenance`: a stack's
+   * has changed. `problem`: one has started or ended. The type of the last five is `daemon`, because some of Docker's SDKs
+   * refuse types that they do not know.
    */
   action:
     | 'create'
@@ -308,6 +308,7 @@ export interface ClusterEvent {
     | 'copy'
     | 'certificate'
     | 'deploy'
+    | 'restore'
     | 'maintenance'
     | 'problem'
   id: string

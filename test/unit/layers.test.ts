@@ -188,6 +188,7 @@ const layers: Record<string, readonly string[]> = {
     'manager/stack-copies/fork',
   ],
   'manager/changes': [...onOrchestrator, 'manager/specs', 'manager/stacks', 'manager/control', 'manager/allocator'],
+  'manager/operations': [...onStore, 'manager/stacks', 'manager/stack-copies/restore'],
   'manager/undo': [
     ...onOrchestrator,
     'manager/stacks',

@@ -8,6 +8,7 @@ import type { Task } from '#model/task.js'
 import type { Rights } from '#model/access/user.js'
 import type { Grant } from '#model/access/grant.js'
 import type { KeptObjectJson, RemovedStackJson } from '#model/stacks/stack.js'
+import type { StackOperationsJson } from '#model/stacks/stack-operations.js'
 import type { Pattern } from '../filters.js'
 import type { LocatedTask } from '../remote/backend.js'
 
@@ -50,6 +51,8 @@ export interface AccessBackend {
   checkMayPurgeVolume(actor: Actor, volume: string): Promise<void>
   /** Undefined unless the stack was removed lately. Call `checkRemoval` first, which catches up with the leader. */
   describeRemoved(stack: string, actor: Actor): RemovedStackJson | undefined
+  /** Has only the stacks that the actor may see. It catches up with the leader first. */
+  listStackOperations(actor: Actor): Promise<StackOperationsJson[]>
   /** From when on what was removed from a stack of this name is the user's. Infinity if nothing is. */
   findOwnedSinceMs(stack: string, user: string): number
   /** Resolves with a function that says why a grant is dangerous. */

@@ -40,6 +40,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /images/json': { role: 'viewer' },
   'GET /skep/v1/watch': { role: 'viewer' },
   'GET /skep/v1/stacks': { role: 'viewer' },
+  'GET /skep/v1/operations': { role: 'viewer' },
   'GET /skep/v1/backups': { role: 'viewer' },
   'GET /skep/v1/grants': { role: 'viewer' },
   'GET /skep/v1/protected-stacks': { role: 'viewer' },

@@ -2,7 +2,7 @@ import { invalid } from '#base/errors.js'
 import { encodeRevisionDetails, encodeStack } from '#model/stacks/stack-history.js'
 import { encodeInputs } from '#model/stacks/stack-inputs.js'
 import { encodeStackVerdict } from '#model/stacks/proof.js'
-import { filterRevision, filterStack, filterStacks } from '../access/filters/services.js'
+import { filterHistory, filterRevision, filterStack, filterStacks } from '../access/filters/services.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 import { grantRoutes } from './grant-handlers.js'
@@ -45,7 +45,12 @@ export function stackRoutes(deps: Pick<ApiDeps, 'swarm' | 'access' | 'clock' | '
     exchange.json(200, exchange.filter(encodeStackVerdict(judged), filterRevision))
   }
 
+  const operations: Handler = async (exchange) => {
+    exchange.json(200, exchange.filter(await access.listStackOperations(exchange.actor), filterHistory))
+  }
+
   return [
+    { method: 'GET', path: '/skep/v1/operations', handle: operations },
     { method: 'GET', path: '/skep/v1/stacks', handle: list },
     { method: 'GET', path: '/skep/v1/stacks/:name', handle: inspect },
     { method: 'GET', path: '/skep/v1/stacks/:name/inputs', handle: inputs },

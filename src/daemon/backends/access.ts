@@ -12,8 +12,10 @@ import { imageAccess, isGranted, ownerOfTask, stacksWithVolume } from '#manager/
 import { ownerOf } from '#manager/stacks/rules/owner.js'
 import { checkMayEnter, checkServiceAccess } from '#manager/specs/access/services.js'
 import { findOwnedSinceMs } from '#manager/stack-copies/rules/removed-stacks.js'
+import { listStackOperations } from '#manager/operations/list.js'
 import { checkMayPurgeVolume, checkRemoval, describeRemoved } from '#manager/stacks/removal.js'
 import { resolve } from '#manager/store/resolve.js'
+import { runSteps } from '#manager/store/steps.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { namesOf, routeAddress } from '#model/http/http-route.js'
@@ -63,6 +65,10 @@ export function accessBackend(swarm: Pick<SwarmNode, 'membership' | 'control'>, 
     checkRemoval: async (stack) => checkRemoval(await catchUp(), stack),
     checkMayPurgeVolume: async (actor, volume) => checkMayPurgeVolume(await catchUp(), volume, actor),
     describeRemoved: (stack, actor) => describeRemoved(view(), stack, actor),
+    async listStackOperations(actor) {
+      const steps = listStackOperations(await catchUp(), actor, clock.nowMs())
+      return runSteps(steps, clock, () => requireManager().store.nextTurn())
+    },
     findOwnedSinceMs: (stack, user) => findOwnedSinceMs(view(), stack, user),
     async judgeGrants() {
       const tx = await catchUp()

@@ -40,6 +40,12 @@ export function describeActor(actor: Actor): string {
   return actor.kind === 'socket' ? (actor.name ?? "a client of the daemon's socket") : 'an unknown client'
 }
 
+/** The one name that the dashboard has for an author: a person's or client's own, or else a description. */
+export function nameAuthor(actor: Actor): string {
+  const isClient = actor.kind === 'user' || actor.kind === 'tls' || actor.kind === 'socket'
+  return (isClient && actor.name) || describeActor(actor)
+}
+
 /** The name under which a user or a follower has its rights. Undefined for the others. */
 export function userNameOf(actor: Actor): string | undefined {
   if (actor.kind === 'follower') return `follower:${actor.stack}`

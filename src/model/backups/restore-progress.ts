@@ -50,7 +50,14 @@ export function describeRestored(ended: StackRestoreJson, stack: string): string
 }
 
 /** A stack that had no services has no moment before its restore. */
-export function describeWayBack({ Kept, ConsumesSnapshot, UndoMoment }: StackRestoreJson, stack: string): string {
+export function describeWayBack(ended: StackRestoreJson, stack: string): string {
+  const { UndoMoment: moment } = ended
+  return (
+    describeKeptData(ended) + (moment === undefined ? '' : `To undo this, run "${restoreCommand(stack, moment)}".\n`)
+  )
+}
+
+export function describeKeptData({ Kept, ConsumesSnapshot }: StackRestoreJson): string {
   const copies = listSome(
     Kept.map(({ KeptAs, NodeName }) => `${KeptAs} on ${NodeName}`),
     10,
@@ -58,7 +65,6 @@ export function describeWayBack({ Kept, ConsumesSnapshot, UndoMoment }: StackRes
   return [
     ConsumesSnapshot && 'The disk had no room for a copy of the snapshot, so the snapshot is used up.\n',
     Kept.length > 0 && `The replaced data is kept until you remove it: ${copies}.\n`,
-    UndoMoment !== undefined && `To undo this, run "${restoreCommand(stack, UndoMoment)}".\n`,
   ]
     .filter(Boolean)
     .join('')

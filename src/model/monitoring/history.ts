@@ -1,5 +1,6 @@
 import type { ClusterEvent } from '../control.js'
 import type { Meta } from '../object.js'
+import { isStackName } from '../stacks/stack.js'
 
 export const historyAgeMaxMs = 30 * 24 * 3_600_000
 
@@ -13,6 +14,10 @@ export interface StoredEvent {
 
 /** `routine` is for the swarm's own small steps, such as the update that gives a service its address. */
 export type EventCategory = 'deployment' | 'decision' | 'problem' | 'node' | 'volume' | 'certificate' | 'routine'
+
+/** Whether the id of an event of the type `daemon` is the name of a stack. */
+export const isEventOfStack = (action = '', id = ''): boolean =>
+  ['deploy', 'restore', 'maintenance'].includes(action) || (action === 'backup' && isStackName(id))
 
 export function categoryOf({ table, action, attributes }: ClusterEvent): EventCategory {
   if (action === 'problem' || action === 'certificate') return action

@@ -28,8 +28,14 @@ export function describeOutcome({
   return outcome === 'running' ? 'in progress' : outcome.replace('_', ' ')
 }
 
-export function describeCause({ Cause: cause, RollbackTo: to, Actor: actor }: RevisionJson): string {
+export function describeCause({
+  Cause: cause,
+  RollbackTo: to,
+  RestoredTime: restored,
+  Actor: actor,
+}: RevisionJson): string {
   if (actor.Kind === 'loop' && actor.Name === 'recovery') return 'the recovery of the swarm'
+  if (restored !== undefined) return `a restore of data${to === undefined ? '' : `, with the code of revision ${to}`}`
   return {
     deploy: 'a deployment',
     rollback: `a rollback to revision ${to}`,

@@ -46,6 +46,8 @@ export interface Revision {
   cause: RevisionCause
   /** The revision that a rollback has brought back. */
   rollbackTo?: number
+  /** The time of the snapshot or backup whose data it has brought back. */
+  restoredTimeMs?: number
   /** The git commit that the client has named. */
   commit?: string
   /** The first line of that commit's message, if it is known. */
@@ -136,6 +138,8 @@ export interface RevisionJson {
   Actor: { Kind: Actor['kind']; Name?: string; Client?: string; Text: string }
   Cause: RevisionCause
   RollbackTo?: number
+  /** Set for a restore: the time of the snapshot or backup whose data it has brought back. */
+  RestoredTime?: string
   Commit?: string
   Subject?: string
   Outcome: RevisionOutcome
@@ -241,7 +245,7 @@ export function encodeRevisionDetails({ revision, changes, images }: RevisionDet
 }
 
 function encodeRevision(revision: Revision): RevisionJson {
-  const { actor, rollbackTo, commit, endedAtMs } = revision
+  const { actor, rollbackTo, restoredTimeMs, commit, endedAtMs } = revision
   return {
     Number: revision.number,
     CreatedAt: new Date(revision.timeMs).toISOString(),
@@ -252,6 +256,7 @@ function encodeRevision(revision: Revision): RevisionJson {
     },
     Cause: revision.cause,
     ...(rollbackTo !== undefined && { RollbackTo: rollbackTo }),
+    ...(restoredTimeMs !== undefined && { RestoredTime: new Date(restoredTimeMs).toISOString() }),
     ...(commit !== undefined && { Commit: commit }),
     ...(revision.subject !== undefined && { Subject: revision.subject }),
     Outcome: revision.outcome,

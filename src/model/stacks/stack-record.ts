@@ -38,8 +38,6 @@ export interface StoredRevision extends Omit<Revision, 'summary' | 'snapshot'> {
   undoesFailure?: boolean
   /** It has stopped services whose version has never worked, so its verdict says nothing about those. */
   isUntried?: boolean
-  /** The time of the snapshot or backup whose data it has brought back. */
-  restoredTimeMs?: number
   /** Kept until the verdict. Absent if nobody has looked. */
   faultsBefore?: FaultsBefore
   /** How its sites have answered before it. Kept until it has worked, or the next one comes. Read it with `findExpectedStatuses`. */

@@ -594,6 +594,7 @@ export function fakeDeps(): FakeDeps {
       describeRemoved: () => undefined,
       findOwnedSinceMs: noUsers,
       checkMayPurgeVolume: noUsers,
+      listStackOperations: () => Promise.resolve([]),
       judgeGrants: async () => () => undefined,
       compilePattern: noUsers,
       buildLimitsOf: noUsers,

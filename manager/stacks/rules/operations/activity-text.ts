@@ -6,6 +6,9 @@ import type { Activity } from './activities.js'
 /** Continues "waiting for". */
 export const nameActivity = (activity: Activity): string => describe(activity).name
 
+/** Says what is going on. It has no full stop at its end. */
+export const describeActivity = (activity: Activity): string => describe(activity).state
+
 /** Says what is going on, and what the user can do. It has no full stop at its end. */
 export function explainActivity(activity: Activity): string {
   const { state, remedy } = describe(activity)

@@ -1,7 +1,7 @@
 import type { ObjectFinding, SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import type { EventMessage } from '#model/engine-api/system.js'
+import { isEventOfStack } from '#model/monitoring/history.js'
 import type { SubjectJson } from '#model/monitoring/problem-json.js'
-import { isStackName } from '#model/stacks/stack.js'
 import type { Scope } from '../scope.js'
 import { seesContainer } from './containers.js'
 import { describeInGeneral, filterFindings, visibilityOf } from './problems.js'
@@ -33,7 +33,7 @@ function seesSwarmEvent(scope: Scope, { Type: type, Action: action, Actor: objec
     case 'volume':
       return scope.sees('volume', object.Attributes?.['name'])
     default:
-      return action === 'deploy' || action === 'maintenance' || (action === 'backup' && isStackName(object.ID ?? ''))
+      return isEventOfStack(action, object.ID)
         ? scope.seesStack(object.ID)
         : action === 'certificate' && scope.sees('route', object.ID)
   }
