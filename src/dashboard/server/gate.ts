@@ -1,6 +1,8 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
 
+export const cookiePrefix = 'skep-dashboard-'
+
 /**
  * Decides who may use the dashboard. A browser exchanges a one-time token for two secrets. The cookie opens only the
  * page's files, because browsers send it to every port of the host, where other users may listen. The key opens the
@@ -44,7 +46,7 @@ export class Gate {
   }
 
   private get cookieName(): string {
-    return `skep-dashboard-${this.port}`
+    return `${cookiePrefix}${this.port}`
   }
 }
 

@@ -8,6 +8,8 @@ export interface OperationContext {
   environment: NodeJS.ProcessEnv
   /** The flags with which the command has chosen its daemon, such as `-H ssh://host`. */
   connectionFlags: readonly string[]
+  /** Does what `skep stack rm --volumes` does. */
+  removeStack: (stack: string) => Promise<void>
   /** Aborted when the page cancels the operation or loses its connection, and after the operation's end. */
   signal: AbortSignal
 }

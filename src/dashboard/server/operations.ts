@@ -1,5 +1,6 @@
 import { accessLogOperations } from './operations/access-log.js'
 import { containerOperations } from './operations/container.js'
+import { copyOperations } from './operations/copies.js'
 import { logOperations } from './operations/logs.js'
 import { nodeOperations } from './operations/nodes.js'
 import { resourceOperations } from './operations/resources.js'
@@ -20,6 +21,7 @@ export const operations = {
   ...serviceActionOperations,
   ...stackOperations,
   ...restoreOperations,
+  ...copyOperations,
   ...logOperations,
   ...accessLogOperations,
   ...containerOperations,

@@ -58,8 +58,8 @@ export class PageConnection {
   private async run({ id, name, input }: Extract<PageMessage, { type: 'start' }>): Promise<void> {
     const running: Running = { controller: new AbortController(), sent: new Queue(sentQueueLengthMax), unconfirmed: 0 }
     const { signal } = running.controller
-    const { api, clock, environment, connectionFlags } = this.deps
-    const context = { api, clock, environment, connectionFlags, signal }
+    const { api, clock, environment, connectionFlags, removeStack } = this.deps
+    const context = { api, clock, environment, connectionFlags, removeStack, signal }
     this.running.set(id, running)
     try {
       const operation = this.admit(name)

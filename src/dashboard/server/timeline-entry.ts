@@ -1,7 +1,8 @@
+import { shortId } from '#base/short-id.js'
+import { nameAuthor, type Actor } from '#model/access/actor.js'
 import type { ClusterEvent } from '#model/control.js'
 import type { EventMessage } from '#model/engine-api/system.js'
-import { categoryOf, type EventCategory } from '#model/monitoring/history.js'
-import { isStackName } from '#model/stacks/stack.js'
+import { categoryOf, isEventOfStack, type EventCategory } from '#model/monitoring/history.js'
 
 /** An event of the swarm in words. */
 export interface TimelineEntry {
@@ -12,7 +13,9 @@ export interface TimelineEntry {
   label: string
   tone: 'good' | 'warning' | 'bad' | 'idle'
   text: string
-  /** Who has asked for it. Empty if that is not known. */
+  /** The time of the data that it has saved or restored. Only the page knows the reader's time zone. */
+  momentMs?: number
+  /** Who has asked for it, as in a stack's history. Empty if that is not known. */
   by: string
   /** The revision of a stack's deployment. */
   revision?: number
@@ -24,19 +27,18 @@ type Wording = [label: string, text: string]
 const tones: readonly [TimelineEntry['tone'], RegExp][] = [
   ['bad', /^(problem|down|unreachable)$|failed$|paused$/],
   ['warning', /^(warning|roll)|overdue$|expiring$/],
-  ['good', /^(resolved|ready|reachable)$|completed$|done$|issued$/],
+  ['good', /^(resolved|ready|reachable|restored|copy opened)$|completed$|done$|issued$/],
 ]
 
-/** Undefined for the swarm's routine steps. */
+/** Undefined for the swarm's routine steps, and for the revision of a restore, which has its own events. */
 export function timelineEntryOf({ Type, Action, Actor, timeNano = 0 }: EventMessage): TimelineEntry | undefined {
   const { ID: id = '', Attributes: attributes = {} } = Actor ?? {}
-  const { name = '', actor = '', subject, revision } = attributes
+  const { name = '', subject, revision, moment } = attributes
   const event = { table: Type, action: Action, id, name, timeMs: timeNano / 1e6, attributes } as ClusterEvent
   const category = categoryOf(event)
-  if (category === 'routine') return undefined
+  if (category === 'routine' || (Action === 'deploy' && moment !== undefined)) return undefined
   const [label, text] = describe(event)
-  const isOfStack =
-    Action === 'deploy' || Action === 'maintenance' || (Type === 'daemon' && Action === 'backup' && isStackName(id))
+  const isOfStack = Type === 'daemon' && isEventOfStack(Action, id)
   const kind = isOfStack ? 'stack' : Action === 'certificate' ? 'route' : (subject ?? event.table)
   return {
     timeMs: event.timeMs,
@@ -45,9 +47,16 @@ export function timelineEntryOf({ Type, Action, Actor, timeNano = 0 }: EventMess
     label: label.replace(/[_-]/g, ' '),
     tone: tones.find(([, pattern]) => pattern.test(label))?.[0] ?? 'idle',
     text,
-    by: actor.startsWith('loop:') ? 'the leader' : actor.replace(/^(user|tls):/, ''),
+    ...(moment !== undefined && { momentMs: Date.parse(moment) }),
+    by: describeAuthor(attributes),
     ...(revision !== undefined && { revision: Number(revision) }),
   }
+}
+
+function describeAuthor({ actor, client }: Attributes): string {
+  if (actor === undefined) return ''
+  const [, kind, name = client] = /^([^:]*)(?::(.*))?$/s.exec(actor) ?? []
+  return nameAuthor({ kind, name } as Actor)
 }
 
 function describe({ table, action, attributes }: ClusterEvent): Wording {
@@ -62,13 +71,18 @@ function describe({ table, action, attributes }: ClusterEvent): Wording {
       return describeUpdate(attributes)
     case 'deploy':
       return describeDeployment(attributes)
+    case 'restore':
+      return describeRestore(attributes)
     case 'maintenance':
       return describeMaintenance(attributes)
     case 'problem':
       return state === 'ended' ? ['resolved', `Was: ${message}`] : [level, message]
     default: {
-      const { name: _, move: _id, result, phase, ...details } = attributes
-      const facts = Object.entries(details).map(([key, value]) => `${key}: ${value}`)
+      const { name: _, move: _id, moment: _time, result, phase, ...details } = attributes
+      // The lists of backups and moments show the short form of an id.
+      const facts = Object.entries(details).map(
+        ([key, value]) => `${key}: ${key === 'backup' ? shortId(value) : value}`,
+      )
       return [`${action} ${result ?? phase ?? ''}`.trim(), facts.join(', ')]
     }
   }
@@ -83,6 +97,14 @@ function describeDeployment({ revision, outcome = '', rollbackTo, commit, messag
   const text = facts.filter(Boolean).join(', ')
   const why = reason ?? message
   return [outcome === 'running' ? 'deploying' : outcome, why ? `${text}: ${why}` : text]
+}
+
+function describeRestore({ outcome = '', source, copy, revision, reason }: Attributes): Wording {
+  const labels: Attributes = copy
+    ? { running: 'opening a copy', done: 'copy opened', cancelled: 'copy cancelled' }
+    : { running: 'restoring', done: 'restored', cancelled: 'restore cancelled' }
+  const text = `a restore of data from a ${source}${revision === undefined ? '' : `, as revision ${revision}`}`
+  return [labels[outcome] ?? `${copy ? 'copy' : 'restore'} failed`, reason ? `${text}: ${reason}` : text]
 }
 
 function describeMaintenance({ state, allow, page }: Attributes): Wording {

@@ -21,6 +21,7 @@ export async function startDashboardServer(host: string, over: Partial<Dashboard
     return await DashboardServer.start({
       ...deps,
       connectionFlags: [],
+      removeStack: () => Promise.resolve(),
       environment: { DOCKER_CONFIG: assetsDirectory },
       assetsDirectory,
       ...over,

@@ -33,7 +33,14 @@ describe("the dashboard's access log", () => {
 
   async function follow(query: Omit<AccessLogQuery, 'hosts'>): Promise<void> {
     const api = { http: { readLog } } as unknown as EngineApi
-    const context = { api, clock, environment: {}, connectionFlags: [], signal: controller.signal }
+    const context = {
+      api,
+      clock,
+      environment: {},
+      connectionFlags: [],
+      removeStack: () => Promise.resolve(),
+      signal: controller.signal,
+    }
     const hosts = { ownId: 'n1', otherIds: ['n2'] }
     const windows = accessLogOperations['logs.access'].run(context, { hosts, ...query }, new Queue<never>(0))
     Array.fromAsync(windows, (window) => (latest = window)).catch(() => undefined)

@@ -187,6 +187,7 @@ describe("the dashboard's log operations", () => {
       api,
       environment: {},
       connectionFlags: [],
+      removeStack: () => Promise.resolve(),
       clock: new QuickClock(),
       signal: new AbortController().signal,
     }

@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { arrangeMoments, commandOf, type MomentDay } from '#dashboard/page/stacks/moment-rows.js'
-import { judgeRestore } from '#dashboard/page/stacks/restore-verdict.js'
-import type { StackRestoreJson } from '#model/backups/restore-requests.js'
+import { selectOperations } from '#dashboard/page/stacks/shown-operations.js'
 import type { RevisionJson } from '#model/stacks/stack-history.js'
+import type { OperationJson, StackOperationsJson } from '#model/stacks/stack-operations.js'
 import { momentOf } from '../../support/dashboard/moments.js'
 
 const hourMs = 3_600_000
@@ -54,29 +54,30 @@ describe("the timeline of a stack's moments", () => {
   })
 })
 
-describe("the dashboard's verdict on a restore", () => {
-  function judge(fields: Partial<StackRestoreJson>): string | undefined {
-    const restore = { ID: 'own', BackupID: '', Error: '', Warning: '', Revision: 3, Data: [], Kept: [] }
-    const verdict = judgeRestore(
-      { ...restore, Phase: 'done', ...fields },
-      { id: 'own', stack: 'shop', original: 'shop' },
-    )
-    return verdict && [verdict.tone, ...verdict.lines].join('|')
+describe('the operations above a page', () => {
+  const ended = (Stack: string, minutesAgo: number, more: Partial<OperationJson> = {}): StackOperationsJson => {
+    const Time = new Date(noonMs - minutesAgo * 60_000).toISOString()
+    const Last: OperationJson = { ID: '1', Kind: 'deployment', State: 'done', Message: '', Time, ...more }
+    return { Stack, Running: [], Last, MomentsVersion: '' }
   }
+  const select = (stacks: StackOperationsJson[], stack?: string, hiddenKeys: string[] = []): string[] =>
+    selectOperations(stacks, { nowMs: noonMs, stack, hiddenKeys }).map(({ key }) => key)
 
-  it('waits until the stack is judged', () => {
-    assert.equal(judge({ Phase: 'starting' }), undefined)
-    assert.equal(judge({}), 'good|Stack shop is restored, and runs as revision 3.')
+  it("has each failure of the last day, but only the swarm's newest success and that of the open stack", () => {
+    const failed = { State: 'failed' } as const
+    const stacks = [ended('a', 2), ended('b', 1), ended('c', 600, failed), ended('d', 1_500, failed)]
+    assert.deepEqual(select(stacks), ['b 1 done', 'c 1 failed'])
+    assert.deepEqual(select(stacks, 'a'), ['a 1 done', 'b 1 done', 'c 1 failed'])
+    assert.deepEqual(select(stacks, undefined, ['b 1 done']), ['c 1 failed'])
   })
 
-  it('names the way back from a restore whose site fails', () => {
-    assert.match(
-      judge({ Phase: 'failed', SiteError: 'its site answers 500.', UndoMoment: 'before-3' }) ?? '',
-      /^bad\|The data of shop is restored, but its site answers 500\.\|.*\|To undo this, .*--at before-3"\.$/,
-    )
+  it('keeps the success of a restore for longer than that of a deployment', () => {
+    assert.deepEqual(select([ended('a', 60)]), [])
+    assert.deepEqual(select([ended('a', 60, { Kind: 'restore' })]), ['a 1 done'])
   })
 
-  it("does not take the success of somebody else's restore for its own", () => {
-    assert.equal(judge({ ID: 'other' }), 'warning|Another restore of shop has replaced this one.')
+  it('shows a running restore in place of the last verdict', () => {
+    const Running: OperationJson[] = [{ ID: '2', Kind: 'restore', State: 'running', Message: '' }]
+    assert.deepEqual(select([{ ...ended('a', 1), Running }]), ['a 2 running'])
   })
 })

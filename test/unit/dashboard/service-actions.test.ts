@@ -39,7 +39,14 @@ describe("the dashboard's actions on a service", () => {
     configDirectory = mkdtempSync(join(tmpdir(), 'skep-config-'))
     const api = new EngineApi(new Client({ host: daemon.host }))
     const { signal } = new AbortController()
-    context = { api, clock: systemClock, environment: { DOCKER_CONFIG: configDirectory }, connectionFlags: [], signal }
+    context = {
+      api,
+      clock: systemClock,
+      environment: { DOCKER_CONFIG: configDirectory },
+      connectionFlags: [],
+      removeStack: () => Promise.resolve(),
+      signal,
+    }
     await skep('service create -d --no-resolve-image --name web --replicas 2 -e TOKEN=hunter2 x:1')
   })
   afterEach(async () => {

@@ -33,12 +33,31 @@ describe("the dashboard's timeline", () => {
       [
         'deployment|service|idle|updated|image a:1 → a:2, changed env|ci',
         'deployment|service|bad|update paused||',
-        'decision|service|idle|scale|busy|the leader',
+        'decision|service|idle|scale|busy|the leader (autoscaling)',
         'deployment|stack|warning|rolled back|revision 2: web exited with code 3.|',
         'problem|node|bad|problem|x is down|',
         'problem|node|good|resolved|Was: x is down|',
         'node|node|bad|down|state unknown → down|',
         'volume|volume|bad|backup failed|error: no room|',
+      ],
+    )
+  })
+
+  it('shows a restore as one of data, by the name that the history has, and not also as a rollback', () => {
+    const moment = '2027-01-04T10:00:00Z'
+    const restore = { source: 'backup', moment, actor: 'socket', client: 'root@vm' }
+    assert.deepEqual(
+      [
+        lineOf('daemon', 'restore', { ...restore, outcome: 'done', revision: '21' }),
+        lineOf('daemon', 'restore', { ...restore, outcome: 'no-room', reason: 'h1 has no room.' }),
+        lineOf('daemon', 'deploy', { revision: '21', outcome: 'completed', rollbackTo: '11', moment }),
+        lineOf('daemon', 'backup', { result: 'done', backup: 'a'.repeat(64), moment }),
+      ],
+      [
+        'deployment|stack|good|restored|a restore of data from a backup, as revision 21|root@vm',
+        'deployment|stack|bad|restore failed|a restore of data from a backup: h1 has no room.|root@vm',
+        undefined,
+        'volume|stack|good|backup done|backup: aaaaaaaaaaaa|',
       ],
     )
   })

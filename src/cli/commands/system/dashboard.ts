@@ -1,10 +1,12 @@
 import { once } from 'node:events'
+import { Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import { anySignal } from '#base/abort.js'
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { GlobalFlagValues } from '#client/config/contexts/endpoint.js'
 import { verb } from '../../command.js'
+import type { Context } from '../../context.js'
 
 export const dashboard = verb({
   name: 'dashboard',
@@ -35,6 +37,7 @@ export const dashboard = verb({
       operations,
       port,
       connectionFlags: listConnectionFlags(globals),
+      removeStack: (stack) => removeQuietly(context, stack),
       readOnly: flags['read-only'],
       assetsDirectory: fileURLToPath(new URL('dashboard/assets', import.meta.url)),
       onSignIn(nextUrl) {
@@ -47,6 +50,13 @@ export const dashboard = verb({
     if (!signal.aborted) await once(signal, 'abort')
   },
 })
+
+/** The removal goes on if the page is closed. The terminal shows only the dashboard's addresses. */
+async function removeQuietly(context: Context, stack: string): Promise<void> {
+  const { removeWholeStack } = await import('../../stack/remove.js')
+  const stderr = new Writable({ write: (_chunk, _encoding, done) => done() })
+  await removeWholeStack({ ...context, stderr }, stack, { volumes: true })
+}
 
 /** The flags that another command needs to reach the same daemon. */
 function listConnectionFlags(globals: GlobalFlagValues): string[] {

@@ -7,6 +7,7 @@ import { useSites } from '../live/sites.js'
 import { containers, healthByService, host, nodes, services } from '../live/state.js'
 import type { Page } from '../page.js'
 import { paths } from '../paths.js'
+import { RemovedStacks } from '../stacks/removed.js'
 import { Containers } from './containers.js'
 import { NodeColumns } from './node-columns.js'
 import { Problems } from './problems.js'
@@ -22,6 +23,7 @@ function Overview(): VNode {
       <PageHeader title="Overview" summary={isManager ? <SwarmSummary /> : <HostSummary />} />
       <Problems {...sites} />
       <Stacks {...sites} />
+      <RemovedStacks />
       {isManager ? <NodeColumns /> : <Containers />}
     </>
   )

@@ -16,6 +16,7 @@ import { withSites, type LiveSites } from '../live/sites.js'
 import { findings, healthByService, host, services } from '../live/state.js'
 import { paths } from '../paths.js'
 import { DeploymentLines } from '../stacks/deployment.js'
+import { removedStacks, withRestore } from '../stacks/live-operations.js'
 import { SiteLines } from './sites.js'
 import { DataCell, VersionCell } from './status-cells.js'
 import { useStatus } from './use-status.js'
@@ -54,7 +55,8 @@ export function Stacks({ sites, isOld }: LiveSites): VNode | null {
   const options = { everyMs: detailsEveryMs, version: services.value.size, skip: !isManager }
   const { value: listed = [] } = useCall('stack.list', undefined, options)
   const rows = listRows(report?.Stacks ?? [], listed, sites)
-  if (!isManager && rows.length === 0) return null
+  // A new deployment of a removed stack would start with empty volumes.
+  if (rows.length === 0 && (!isManager || removedStacks.value.length > 0)) return null
   const title = isManager ? 'Stacks' : 'Compose projects'
   return (
     <Section
@@ -112,7 +114,7 @@ function listRows(
   const rows = [...byStack]
     .flatMap(([Name, own]): Row[] => {
       if (Name === '') return own.map((health) => ({ Name: health.name, Kind: 'service', health }))
-      const health = own.length > 0 ? stackHealth(Name, own, findings.value) : undefined
+      const health = own.length > 0 ? withRestore(Name, stackHealth(Name, own, findings.value)) : undefined
       return [{ Name, Kind: 'stack', health, details: details.get(Name) }]
     })
     .concat(statuses.filter(({ Kind }) => Kind === 'project'))

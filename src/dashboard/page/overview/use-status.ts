@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks'
 import { isPassingCause } from '#model/monitoring/host-loss.js'
 import type { StatusReport } from '#model/monitoring/status-report.js'
 import { useCall, type CallState } from '../live/hooks.js'
+import { operationsVersion } from '../stacks/live-operations.js'
 
 /** Each round asks the nodes for their copies. */
 const settledEveryMs = 30_000
@@ -11,7 +12,12 @@ const afterChangeMs = 2_000
 /** Loads the report of `skep status` without its findings and sites, which the page has live: see `useSites`. */
 export function useStatus(stack?: string, isNeedless = false): CallState<StatusReport> {
   const [everyMs, setEveryMs] = useState(settledEveryMs)
-  const state = useCall('state.status', stack, { everyMs, afterChangeMs, skip: isNeedless })
+  const state = useCall('state.status', stack, {
+    everyMs,
+    afterChangeMs,
+    version: operationsVersion.value,
+    skip: isNeedless,
+  })
   setEveryMs(state.value?.Stacks.some(isUnsettled) ? unsettledEveryMs : settledEveryMs)
   return state
 }

@@ -11,6 +11,7 @@ import { pages } from '../pages.js'
 import { paths } from '../paths.js'
 import { currentUrl, matchPath } from '../router.js'
 import { isReadOnly } from '../settings.js'
+import { Operations } from '../stacks/operations.js'
 import { Search } from './search.js'
 import { isLive, LiveMark, StaleBanner } from './staleness.js'
 import { isDark, toggleTheme } from './theme.js'
@@ -57,6 +58,7 @@ export function App(): VNode {
         </div>
         <StaleBanner />
       </header>
+      {host.value?.isManager && <Operations />}
       <main ref={main} tabIndex={-1}>
         {host.value ? <CurrentPage key={pathname} /> : <Loading what="the state" />}
       </main>

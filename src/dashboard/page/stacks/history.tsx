@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
+import { nameAuthor, type Actor } from '#model/access/actor.js'
 import {
-  authorOf,
   describeCause,
   describeChanges,
   describeOutcome,
@@ -28,6 +28,9 @@ export const outcomeTones: Readonly<Record<RevisionOutcome, Tone>> = {
   rolled_back: 'warning',
   superseded: 'idle',
 }
+
+const authorOf = ({ Actor: { Kind, Name, Client } }: RevisionJson): string =>
+  nameAuthor({ kind: Kind, name: Name ?? Client } as Actor)
 
 const snapshotColumn: Column<RevisionJson> = {
   title: 'Snapshot',
@@ -72,7 +75,7 @@ export function Revision({ stack, revision, children }: RevisionProps): VNode {
   const images = Object.entries(details?.Images ?? {})
   const facts = {
     Cause: describeCause(revision),
-    By: revision.Actor.Text,
+    By: authorOf(revision),
     Commit: revision.Commit && <code>{revision.Commit}</code>,
     Subject: revision.Subject,
     Outcome: `${describeOutcome(revision)}${revision.Message && `: ${describeRevisionMessage(revision)}`}`,

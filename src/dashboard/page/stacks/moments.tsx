@@ -1,6 +1,6 @@
 import './moments.css'
 import type { VNode } from 'preact'
-import { useState } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
 import { listSome } from '#base/list-some.js'
 import type { StackMomentJson } from '#model/backups/stack-moment.js'
 import { describeOutcome } from '#model/stacks/revision-text.js'
@@ -12,12 +12,15 @@ import { useCall } from '../live/hooks.js'
 import { mayDeploy } from '../live/rights.js'
 import { paths } from '../paths.js'
 import { outcomeTones } from './history.js'
+import { isLoading, operationsOf } from './live-operations.js'
 import { arrangeMoments, type MomentDay } from './moment-rows.js'
-import { RestoreDialog, RestoreProgress, type MomentChoice } from './restore.js'
-import type { StartedRestore } from './restore-verdict.js'
+import { RestoreDialog, type MomentChoice } from './restore.js'
+import { SnapshotButton } from './snapshot.js'
 
-/** Each list reads the backup repository. A new revision and the end of a restore ask for one at once. */
+/** Each list reads the backup repository. A new snapshot or backup asks for one at once, and only standby copies wait. */
 const momentsEveryMs = 120_000
+/** A day can have 288 incremental backups. */
+const rowsAtFirst = 30
 const timeFormat = new Intl.DateTimeFormat('en', { timeStyle: 'medium', hourCycle: 'h23' })
 
 interface MomentsProps {
@@ -29,18 +32,22 @@ interface MomentsProps {
 /** The list of `skep restore` as a timeline. */
 export function Moments({ stack, revisions, hasServices }: MomentsProps): VNode {
   const [choice, setChoice] = useState<MomentChoice>()
-  const [started, setStarted] = useState<StartedRestore>()
-  const [endedId, setEndedId] = useState('')
-  const newest = revisions.at(-1)
-  const version = [newest?.Number, newest?.Snapshot?.State, hasServices, endedId].join()
-  const { value: list, error } = useCall('restore.moments', stack, { everyMs: momentsEveryMs, version })
+  const { MomentsVersion: digest, Last: last } = operationsOf(stack) ?? {}
+  // A restore leaves old copies, and a removal leaves volumes, which only the nodes know.
+  const version = [digest, last?.Kind === 'restore' && last.ID, hasServices].join()
+  const skip = isLoading.value
+  const { value, error } = useCall('restore.moments', stack, { everyMs: momentsEveryMs, version, skip })
+  const list = error === undefined ? value : undefined
   const close = (): void => setChoice(undefined)
-  const days = arrangeMoments(list?.Moments ?? [], revisions)
+  const days = useMemo(() => arrangeMoments(list?.Moments ?? [], revisions), [list, JSON.stringify(revisions)])
+  const aside = (
+    <>
+      {days.length > 0 && 'The stack can return to each of them'}
+      {mayDeploy.value && hasServices && <SnapshotButton stack={stack} />}
+    </>
+  )
   return (
-    <Section title="Moments" aside={days.length > 0 && 'The stack can return to each of them'}>
-      {started && (
-        <RestoreProgress key={started.id} {...started} onEnd={setEndedId} onDismiss={() => setStarted(undefined)} />
-      )}
+    <Section title="Moments" aside={aside}>
       <ErrorNote error={error} />
       {list?.Unasked.map(({ Place, Reason }) => (
         <p key={Place} class="error-note" data-tone="warning">
@@ -58,18 +65,20 @@ export function Moments({ stack, revisions, hasServices }: MomentsProps): VNode 
       ) : (
         error === undefined && <Loading what="the snapshots and backups" />
       )}
-      {choice && mayDeploy.value && <RestoreDialog stack={stack} {...choice} onStarted={setStarted} onClose={close} />}
+      {choice && mayDeploy.value && <RestoreDialog stack={stack} {...choice} onClose={close} />}
     </Section>
   )
 }
 
 function Day({ stack, day, onChoose }: { stack: string; day: MomentDay; onChoose(choice: MomentChoice): void }): VNode {
   // A new moment must not close a day that somebody reads.
-  const [isOpenAtFirst] = useState(day.isOpen)
+  const [isOpen, setIsOpen] = useState(day.isOpen)
+  const [isWhole, setIsWhole] = useState(false)
+  const rows = isOpen ? day.rows.slice(0, isWhole ? undefined : rowsAtFirst) : []
   const moments = day.rows.filter((row) => 'moment' in row).length
   const revisions = day.rows.length - moments
   return (
-    <details open={isOpenAtFirst}>
+    <details open={isOpen} onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
       <summary>
         {day.title}{' '}
         <span class="muted">
@@ -78,7 +87,7 @@ function Day({ stack, day, onChoose }: { stack: string; day: MomentDay; onChoose
         </span>
       </summary>
       <ul>
-        {day.rows.map((row) =>
+        {rows.map((row) =>
           'moment' in row ? (
             <li key={row.moment.ID} class="moment">
               <Clock atMs={row.timeMs} />
@@ -92,6 +101,11 @@ function Day({ stack, day, onChoose }: { stack: string; day: MomentDay; onChoose
           ),
         )}
       </ul>
+      {isOpen && rows.length < day.rows.length && (
+        <button type="button" class="quiet show-more" onClick={() => setIsWhole(true)}>
+          Show the rest of this day ({day.rows.length - rows.length} left)
+        </button>
+      )}
     </details>
   )
 }
@@ -101,9 +115,14 @@ function Clock({ atMs }: { atMs: number }): VNode {
 }
 
 function Moment({ moment, onChoose }: { moment: StackMomentJson; onChoose(choice: MomentChoice): void }): VNode {
-  const { ID, Reason, Places, Data, Lacks } = moment
+  const { ID, Kind, Time, Reason, Places, Data, Lacks } = moment
   const offer = (label: string, isCopy: boolean): VNode => (
-    <button type="button" class="quiet" aria-label={`${label}: ${ID}`} onClick={() => onChoose({ moment, isCopy })}>
+    <button
+      type="button"
+      class="quiet"
+      aria-label={`${label}: ${ID}`}
+      onClick={() => onChoose({ moment: ID, isCopy, ...(Kind === 'backup' && { backupTime: Time }) })}
+    >
       {label}
     </button>
   )

@@ -7,6 +7,7 @@ import { call } from '../live/connection.js'
 import { useCall } from '../live/hooks.js'
 import { paths } from '../paths.js'
 import { navigate } from '../router.js'
+import { refreshOperations } from './live-operations.js'
 
 interface RollbackDialogProps {
   stack: string
@@ -24,6 +25,7 @@ export function RollbackDialog({ stack, number, onWarnings, onClose }: RollbackD
   const confirm = async (): Promise<void> => {
     try {
       onWarnings(await call('stack.rollback', { stack, number, planId: plan?.Id ?? '' }))
+      refreshOperations()
       // The page goes on with the newest revision.
       navigate(paths.stack(stack), { replace: true })
     } catch (thrown) {

@@ -2,6 +2,7 @@ import './timeline.css'
 import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { groupBy } from '#base/group.js'
+import { formatLocalTime } from '#base/local-time.js'
 import type { TimelineEntry } from '../../server/timeline-entry.js'
 import { FilterField, filterRows } from '../components/filter.js'
 import { Empty, ErrorNote, PageHeader, Section } from '../components/layout.js'
@@ -69,7 +70,7 @@ function Timeline({ query }: PageProps): VNode {
       <ErrorNote error={error} />
       {rows && found.length === 0 && (
         <Empty title={rows.length === 0 ? 'No events yet' : 'No event matches'}>
-          Deployments, decisions, problems and changes of nodes stay here for up to 30 days.
+          Deployments, restores, decisions, problems and changes of nodes stay here for up to 30 days.
         </Empty>
       )}
       {[...days].map(([day, ofDay]) => (
@@ -105,7 +106,7 @@ function useRows(): { rows?: Row[]; error?: string | undefined } {
 }
 
 function renderRow(row: Row): VNode {
-  const { key, timeMs, subject, label, tone, text, by } = row
+  const { key, timeMs, subject, label, tone, text, momentMs, by } = row
   return (
     <li key={key}>
       <time dateTime={new Date(timeMs).toISOString()}>{timeFormat.format(timeMs)}</time>
@@ -115,7 +116,8 @@ function renderRow(row: Row): VNode {
       </span>
       <Badge tone={tone} label={label} />
       <span>
-        {text} {by && <span class="cell-note">by {by}</span>}
+        {text} {momentMs !== undefined && <span>(data of {formatLocalTime(momentMs)}) </span>}
+        {by && <span class="cell-note">by {by}</span>}
       </span>
     </li>
   )

@@ -1,4 +1,4 @@
-import { invalid } from '#base/errors.js'
+import { conflict, invalid, kindOf } from '#base/errors.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { defineCall } from '../operation.js'
 
@@ -21,8 +21,23 @@ export const restoreOperations = {
     const body = { From: request.stack, Moment: request.moment, PlanID: request.planId }
     return api.restores.start(targetOf(request), body)
   }),
-  'restore.inspect': defineCall('read', ({ api }, stack: string) => api.restores.inspect(stack)),
-  'restore.cancel': defineCall('write', ({ api }, stack: string) => api.restores.cancel(stack)),
+  /** `id` is that of the restore which the page shows. Somebody may have begun another one since. */
+  'restore.cancel': defineCall('write', async ({ api }, { stack, id }: { stack: string; id: string }) => {
+    if ((await api.restores.inspect(stack)).ID !== id)
+      throw conflict(`Another restore of ${stack} has replaced this one.`)
+    await api.restores.cancel(stack)
+  }),
+  'snapshot.request': defineCall('write', ({ api }, stack: string) => api.restores.requestSnapshot(stack)),
+  /** Whether a snapshot has left any record. The leader drops one for which the nodes have found no data. */
+  'snapshot.isRecorded': defineCall('read', ({ api }, { stack, id }: { stack: string; id: string }) =>
+    api.restores.inspectSnapshot(stack, id).then(
+      () => true,
+      (thrown: unknown) => {
+        if (kindOf(thrown) !== 'notFound') throw thrown
+        return false
+      },
+    ),
+  ),
 }
 
 /** The stack that gets the data. The API takes a copy with the original's name for a restore of the original. */

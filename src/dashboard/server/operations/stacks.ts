@@ -8,6 +8,7 @@ interface RevisionRef {
 
 export const stackOperations = {
   'stack.list': defineCall('read', ({ api }, _: undefined) => api.stacks.list()),
+  'stack.operations': defineCall('read', ({ api }, _: undefined) => api.stacks.listOperations()),
   'stack.inspect': defineCall('read', ({ api }, stack: string) => api.stacks.inspect(stack)),
   'stack.builds': defineCall('read', async ({ api }, stack: string) => (await api.stacks.inspectSource(stack)).Builds),
   'stack.buildLog': defineCall('read', ({ api }, { stack, id }: { stack: string; id: string }) =>
