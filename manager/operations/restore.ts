@@ -6,8 +6,9 @@ import {
   describeRestored,
   describeRestoreError,
   describeRestoreProgress,
+  measureRestore,
 } from '#model/backups/restore-progress.js'
-import { encodeRestore, type StackRestoreJson } from '#model/backups/restore-requests.js'
+import { encodeRestore } from '#model/backups/restore-requests.js'
 import { hasRestoreEnded, isPreparing, withFailure, type StackRestore } from '#model/backups/stack-restore.js'
 import { withoutOutput } from '#model/monitoring/failure.js'
 import { failureOfRestore } from '#model/monitoring/failure-of.js'
@@ -36,13 +37,15 @@ export function describeRestore(tx: ReadTx, restore: StackRestore, rights: Right
   const json = encodeRestore(withFailure(restore, failure && withoutOutput(failure)))
   const isCopy = stack !== original
   const common = { ID: json.ID, Kind: isCopy ? 'copy' : 'restore', By: nameAuthor(restore.actor) } as const
+  const [, { doneBytes: DoneBytes, totalBytes: TotalBytes }] = measureRestore(json)
   if (!hasRestoreEnded(phase))
     return {
       ...common,
       State: 'running',
-      Message: `${isCopy ? 'Opening the copy' : 'Restoring'} ${stack}… ${describeRestoreProgress(json)}`.trim(),
+      Message:
+        `${isCopy ? 'Opening the copy' : 'Restoring'} ${stack}… ${describeRestoreProgress(json, () => '')}`.trim(),
       Time: rfc3339(restore.startedAtMs),
-      ...measureStaging(json),
+      ...(TotalBytes > 0 && { Progress: { DoneBytes, TotalBytes } }),
       ...(isPreparing(phase) && { IsCancellable: true }),
     }
   const verdict = (phase === 'done' ? describeRestored : describeRestoreError)(json, stack)
@@ -54,10 +57,4 @@ export function describeRestore(tx: ReadTx, restore: StackRestore, rights: Right
     Time: rfc3339(restore.changedAtMs),
     ...(mayUndo && { Undo: { Moment: undoMoment } }),
   }
-}
-
-function measureStaging({ Phase, Data }: StackRestoreJson): Pick<OperationJson, 'Progress'> {
-  const TotalBytes = Data.reduce((sum, { Bytes }) => sum + Bytes, 0)
-  const DoneBytes = Data.reduce((sum, { StagedBytes }) => sum + StagedBytes, 0)
-  return Phase === 'staging' && TotalBytes > 0 ? { Progress: { DoneBytes, TotalBytes } } : {}
 }

@@ -21,7 +21,7 @@ export function measureStaging(step: string, data: ByteCounts, images?: ImagePro
 }
 
 /** The present step, which is empty between two. Only the staging has bytes. */
-function measureRestore(restore: StackRestoreJson): [step: string, ByteCounts] {
+export function measureRestore(restore: StackRestoreJson): [step: string, ByteCounts] {
   const { Phase, Error: error, Data, FromSnapshot, Images } = restore
   const none = { doneBytes: 0, totalBytes: 0 }
   if (error !== '') return [`waiting: ${error}`, none]
