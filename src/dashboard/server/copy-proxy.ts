@@ -16,7 +16,7 @@ import { duplexPair } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { messageOf } from '#base/errors.js'
 import type { PortConnection } from '#client/streams.js'
-import type { CopyBackend, CopySite } from '#model/stacks/copy-sites.js'
+import type { CopyBackend, CopySite } from './copy-sites.js'
 import { cookiePrefix, Gate } from './gate.js'
 
 /** Not `token`, which the application may use itself. */

@@ -5,7 +5,7 @@ import { connect, type AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { PassThrough } from 'node:stream'
 import { CopyProxy } from '#dashboard/server/copy-proxy.js'
-import { listCopySites } from '#model/stacks/copy-sites.js'
+import { listCopySites } from '#dashboard/server/copy-sites.js'
 
 const serviceOf = (ID: string, routes: string, ports = '') => ({
   ID,

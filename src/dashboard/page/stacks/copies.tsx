@@ -3,10 +3,8 @@ import './stacks.css'
 import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { joinWords } from '#base/words.js'
-import type { SwarmService } from '#model/engine-api/extensions.js'
 import { describeCopy, describeEgress, type CopySummaryJson } from '#model/stacks/copy-summary.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
-import { listCopySites } from '#model/stacks/copy-sites.js'
 import { formatName } from '../../format-name.js'
 import { ActionDialog } from '../components/dialog.js'
 import { ErrorNote, Section } from '../components/layout.js'
@@ -44,13 +42,14 @@ export function Copies({ original }: { original: string }): VNode | null {
 interface CopyProps {
   stack: StackJson
   copy: CopySummaryJson
-  services: readonly SwarmService[]
 }
 
 /** For the copy's own page. */
-export function CopyFacts({ stack, copy, services }: CopyProps): VNode {
+export function CopyFacts({ stack, copy }: CopyProps): VNode {
   const [isRemoving, setIsRemoving] = useState(false)
   const { Name: name } = stack
+  const options = { version: stack.Revisions.at(-1)?.Number, skip: !mayDeploy.value }
+  const { value: sites = [] } = useCall('copy.sites', name, options)
   const remove = async (): Promise<void> => {
     await call('copy.remove', name)
     navigate(copy.Original === undefined ? paths.overview : paths.stack(copy.Original))
@@ -67,8 +66,9 @@ export function CopyFacts({ stack, copy, services }: CopyProps): VNode {
           This is a {describeCopy(copy)}, with {describeEgress(copy.Egress)}. The original's addresses do not lead here.{' '}
           {copy.Original !== undefined && <a href={paths.stack(copy.Original)}>Go to the original</a>}
         </p>
-        {mayDeploy.value &&
-          listCopySites(services).map((site) => <Site key={site.name} stack={name} site={site.name} />)}
+        {sites.map((site) => (
+          <Site key={site} stack={name} site={site} />
+        ))}
       </div>
       {isRemoving && (
         <ActionDialog

@@ -88,7 +88,7 @@ function Stack({ reference: name, query }: PageProps): VNode {
           ))}
         </ul>
       )}
-      {stack?.Copy && <CopyFacts stack={stack} copy={stack.Copy} services={own} />}
+      {stack?.Copy && <CopyFacts stack={stack} copy={stack.Copy} />}
       {stack && <DeploymentFacts stack={stack} />}
       <StackSites {...sites} />
       {removed ? (

@@ -1,8 +1,8 @@
 /** The sites that a seal has taken from a copy's services, which the dashboard can show. */
 import { groupBy } from '#base/group.js'
-import type { SwarmService } from '../engine-api/extensions.js'
-import { requestFor, taskRequestOf } from '../monitoring/site-requests.js'
-import { sealedSitesOf } from './sealed-sites.js'
+import type { SwarmService } from '#model/engine-api/extensions.js'
+import { requestFor, taskRequestOf } from '#model/monitoring/site-requests.js'
+import { sealedSitesOf } from '#model/stacks/sealed-sites.js'
 
 export interface CopySite {
   /** The original's host name, or `port 8080`. */
