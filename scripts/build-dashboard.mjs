@@ -15,6 +15,21 @@ export const webSocketsApart = {
 }
 
 /**
+ * Loading a module of the model has no effect. Unless esbuild knows that, the page keeps the tables and libraries of
+ * each module that a used one imports.
+ * @param {string} model its directory
+ * @returns {import('esbuild').Plugin}
+ */
+const dropUnusedModel = (model) => ({
+  name: 'drop-unused-model',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^(#model|\.\.?)\/.*\.js$/ }, ({ path, resolveDir }) => {
+      const found = path.startsWith('#') ? join(model, path.slice('#model/'.length)) : join(resolveDir, path)
+      return found.startsWith(model) ? { path: found.replace(/js$/, 'ts'), sideEffects: false } : undefined
+    }),
+})
+
+/**
  * Returns the files that went into the bundles.
  * @param {string} root
  * @param {string} out
@@ -30,6 +45,7 @@ export async function buildDashboard(root, out) {
       outdir: join(out, 'assets'),
       format: 'esm',
       splitting: true,
+      plugins: [dropUnusedModel(join(root, 'src/model'))],
       // The first releases with `light-dark()` in CSS.
       target: ['chrome123', 'firefox120', 'safari17.5'],
     }),
