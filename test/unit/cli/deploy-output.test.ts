@@ -114,7 +114,7 @@ describe('the output of a deployment', function () {
       assert.deepEqual(subjectsOf(await deploy(shopOf(2), '', { terminal })), ['migrate', 'web', 'worker', ...result])
       const back = (await skep('stack rollback shop', { terminal })).join('\n')
       assert.match(back, /^After the rollback, shop has started, and its site answers\.$/m)
-      assert.doesNotMatch(back, /out of|verify|Updating|snapshot|(does not run again)[^]*\1/)
+      assert.doesNotMatch(back, /out of|verify|Updating|changes its image|snapshot|(does not run again)[^]*\1/)
     })
 
   it('leaves the defaults, the snapshot and the first backup to --plan', async () => {

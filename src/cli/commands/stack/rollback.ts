@@ -83,11 +83,9 @@ function printRollback(
 ): void {
   const { Changes: changes } = withoutRoutine(shown)
   const lines = isShown ? [] : changes.map((change) => changeLine(change, (text) => stripPrefix(text, prefix)))
-  const known = [
-    ...(isShown ? [...listWarnings(shown), ...listNews(shown)] : []),
-    ...shown.Concerns.map(({ Text }) => Text),
-  ]
-  const remarks = [...applied.Changes.flatMap(({ Warnings }) => Warnings), ...listNews(applied)]
+  const known = isShown ? [...listWarnings(shown), ...listNews(shown)] : []
+  // The warnings of the applied changes would repeat the plan's lines about images.
+  const remarks = [...listWarnings(shown), ...listNews(applied)]
   for (const line of lines) stdout.write(escapeInLines(`${line}\n`))
   for (const text of new Set(remarks)) if (!known.includes(text)) stderr.write(escapeInLines(`${text}\n`))
 }
