@@ -20,7 +20,7 @@ export interface PlannedDeployment {
 }
 
 export interface DeployOptions
-  extends Omit<ImageOptions, 'isUnattended' | 'findProject' | 'hasDefaults' | 'isCopy' | 'mayAsk'>,
+  extends Omit<ImageOptions, 'isUnattended' | 'findProject' | 'hasDefaults' | 'isCopy' | 'mayAsk' | 'plan'>,
     ReviewOptions {
   prune: boolean
   /** Gives the stack the defaults of `skep deploy`. */

@@ -9,6 +9,7 @@ import { StoreLoop } from '#manager/store/store-loop.js'
 import { defaultClusterSpec } from '#model/defaults.js'
 import { findingsOf, type Finding } from '#model/monitoring/doctor-report.js'
 import { withoutEffects } from '#model/monitoring/incidents.js'
+import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 import type { Reachability } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -226,7 +227,8 @@ describe('the set of problems', function () {
       ...['agent', 'api', 'db', 'late'].map((name) => `service-down/${name} < node-down/n2`),
       'service-down/misplaced',
     ])
-    const shown = findingsOf(swarmReport(manager.store.view(), swarm.rows(), new Map(), [])).filter(({ Code }) => Code)
+    const faults = swarm.rows().map((row) => ({ ...row, code: row.code as ProblemCode }))
+    const shown = findingsOf(swarmReport(manager.store.view(), faults, new Map(), [])).filter(({ Code }) => Code)
     assert.deepEqual(
       withoutEffects(shown).map(({ Subject }) => Subject?.Name),
       ['n2', 'misplaced'],
