@@ -28,6 +28,8 @@ const intended: Record<string, RegExp> = {
   'Docker lists a port once for each family of addresses': /\.PortStatus\.Ports\.1: \{.* -> nothing$/,
   'the drivers of a node': /^nodes\.0\.Description\.Engine\.Plugins\./,
   "additions, which Docker's clients ignore": /\.Skep: nothing -> /,
+  'networks are encrypted unless they opt out':
+    /\.Network\.(Spec\.DriverConfiguration\.Options: nothing -> \{"encrypted":"by-default"\}|DriverState\.Options\.encrypted: nothing -> "by-default")$/,
   'the ingress network has IPv6 too, and names its driver':
     /^full\.tasks\.0\.NetworksAttachments\.0\.(Addresses\.1|Network\.(IPAMOptions\.Configs\.1|Spec\.(IPv6Enabled|DriverConfiguration\.Name|IPAMOptions))):/,
 }
