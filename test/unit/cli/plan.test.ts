@@ -176,15 +176,22 @@ networks: {small: {ipam: {config: [{subnet: 10.9.0.0/29}]}}}
   })
 
   it('names all mistakes at once, and nothing is changed', async () => {
-    const wrong = `services: {a: {image: "x:1", ports: ["80:80"]}, b: {image: "x:1", deploy: {placement: {constraints: ["nonsense"]}}}}`
+    const wrong = `services: {a: {image: "x:1", ports: ["80:80"]}, b: {image: "x:1", ports: ["81:81"]}}`
     const { index } = daemon.manager.store.view()
     const { code, stderr } = await run(stack(), wrong)
     assert.equal(code, 1)
     assert.match(stderr, /^service shop_a: service needs ingress network/m)
-    assert.match(stderr, /^service shop_b: .*nonsense/m)
+    assert.match(stderr, /^service shop_b: service needs ingress network/m)
     assert.match(stderr, /Nothing was changed/)
     assert.equal(daemon.manager.store.view().index, index)
     assert.equal((await run(stack('--plan'), wrong)).code, 1)
+  })
+
+  it('names the line and the key of a constraint that the managers would refuse', async () => {
+    const wrong = `services: {b: {image: "x:1", deploy: {placement: {constraints: ["nonsense"]}}}}`
+    const { code, stderr } = await run(stack(), wrong)
+    assert.equal(code, 1)
+    assert.match(stderr, /^standard input:1: services\.b\.deploy\.placement: invalid constraint: "nonsense"/)
   })
 
   it('is deployed only if the cluster has not moved on', async () => {

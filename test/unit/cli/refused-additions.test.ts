@@ -77,8 +77,8 @@ describe('what cannot be done as it is written', function () {
       tx.update('stack', stack)
     })
     await deploy('x-failover: true', '', 1, 'db: {image: "x:1", volume_driver: nfs},')
-    for (const keys of ['x-failover: true', 'x-failover: true, hostname: other'])
-      assert.match(await deploy(keys), /^WARNING: services.web.x-failover has no effect/)
+    assert.match(await deploy('x-failover: true'), /^WARNING: services.web.x-failover has no effect/)
+    assert.equal(await deploy('x-failover: true, hostname: other'), '')
     await deploy('x-failover: true, volume_driver: nfs', '', 1)
   })
 
