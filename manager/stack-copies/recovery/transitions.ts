@@ -96,7 +96,11 @@ function advanceStack(
   const kept = { keptSources: [...keptSources, ...adopted.map((data) => data.name)] }
   const order = { kind: 'recovery', stack: name, original: name, backupId, actor, ...kept } as const
   startRestore(tx, order, ids.objectId(), clock.nowMs())
-  return { phase: 'restoring', ...kept }
+  const ofShared = adopted.map(
+    ({ place, provider }) =>
+      `${place} is from the backup of stack ${provider.name}, which shares it. Check that it fits the other data.`,
+  )
+  return { phase: 'restoring', ...kept, notes: [...notes, ...ofShared] }
 }
 
 function hasPlacedData({ phase, revision, parts }: StackRestore): boolean {

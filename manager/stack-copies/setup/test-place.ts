@@ -84,9 +84,12 @@ export async function testPlace(
     if (fault !== undefined && (node.managerStatus || data.some(({ nodeId }) => nodeId === node.id)))
       throw invalid(fault)
   const holders = results.flatMap(({ node, isOnDisk }) => (isOnDisk ? nodeName(node) : [])).sort()
+  const untested = view.list('node').flatMap((node) => (nodes.includes(node) ? [] : nodeName(node)))
   const warnings = [
     holders.length > 0 &&
       `the repository is on a local disk of ${listSome(holders)}, so the backups are lost with that host. Use s3:, sftp: or a network share`,
+    untested.length > 0 &&
+      `the repository was not tested from ${listSome(untested)}. Bring that back, because its data gets no backup until then`,
     ...results.map(({ fault }) => fault),
     (deleteRight !== 'locks' || retention !== 'all') && deleteWarnings[deleteRight],
     keyWarning,
