@@ -98,6 +98,7 @@ export const wordlessMatches: Record<string, Places> = {
     'src/cli/all-nodes.ts': 1,
     'src/cli/commands/image/build.ts': 1,
     'src/cli/commands/node/drain.ts': 1,
+    'src/cli/stack/file-warnings.ts': 1,
     'src/cli/stack/mistakes.ts': 1,
     'src/client/config/contexts/job-token.ts': 1,
     'src/dashboard/page/live/state.ts': 1,
