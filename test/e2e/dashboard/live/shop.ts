@@ -5,7 +5,8 @@ import type { LabHost } from '../../../lab/lab-host.js'
 /** It logs no request. It answers 500 without its database or with `/tmp/fails`, and nothing with `/tmp/hangs`. */
 const page = `#!/bin/sh
 while [ -e /tmp/hangs ]; do sleep 0.2; done
-[ ! -e /tmp/fails ] && wget -q -T 1 -O /dev/null http://db:5432/hostname || echo 'Status: 500 Failed'
+db=$(nslookup -type=a db | sed -n 's/^Address: *//p' | tail -n 1)
+[ ! -e /tmp/fails ] && timeout 1 wget -q -O /dev/null http://$db:5432/hostname || echo 'Status: 500 Failed'
 printf 'Content-Type: text/plain\\r\\n\\r\\nshop\\n'
 `
 
@@ -20,7 +21,7 @@ export async function deployShop(manager: LabHost, name: string, ...flags: strin
       '-c',
       'mkdir -p /www/cgi-bin; cd /www; echo "$$PAGE" >cgi-bin/index.cgi; chmod +x cgi-bin/*; exec httpd -f',
     ],
-    environment: { PAGE: page },
+    environment: { PAGE: page.replaceAll('$', () => '$$') },
     deploy: { update_config, labels: { 'skep.http': `${name}.localhost=80 https=off` } },
   }
   const db = {
