@@ -26,7 +26,7 @@ export async function deployShop(manager: LabHost, name: string, ...flags: strin
   }
   const db = {
     ...usual,
-    command: ['sh', '-c', 'echo "database starts in $$(hostname)"; exec httpd -f -p 5432 -h /etc'],
+    command: ['sh', '-c', 'echo "database starts in $$(hostname)" | tee /data/rows; exec httpd -f -p 5432 -h /etc'],
     volumes: ['/data'],
     deploy: { update_config },
   }
