@@ -53,7 +53,9 @@ export function* describeDeployment(
       ? operation('failed', failed, own.whyNotRolledBack)
       : operation('done', asSentence(`${name} ${failed ? 'works, after a failure' : 'is complete'}`))
   // Going back to the earlier code would leave the restored data in place.
-  const before = own.restoredTimeMs === undefined && !undone ? lastGoodRevision(revisions) : undefined
+  const mayUndo = own.restoredTimeMs === undefined && !undone
+  // With its later scalings, the way back from a first deployment would lead to that deployment.
+  const before = mayUndo ? lastGoodRevision(revisions.filter(({ number }) => number <= own.number)) : undefined
   return { ...ended, ...(before && { Undo: { Revision: before.number } }) }
 }
 

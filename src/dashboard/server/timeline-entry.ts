@@ -15,7 +15,7 @@ export interface TimelineEntry {
   text: string
   /** The time of the data that it has saved or restored. Only the page knows the reader's time zone. */
   momentMs?: number
-  /** Who has asked for it, as in a stack's history. Empty if that is not known. */
+  /** The name of its author, the same as in a stack's history. Empty if unknown. */
   by: string
   /** The revision of a stack's deployment. */
   revision?: number

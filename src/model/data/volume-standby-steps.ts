@@ -73,7 +73,7 @@ export interface StandbyReport {
   afterMs?: number
   /** How long the step `capture` has frozen the writers in all. */
   pauseMs?: number
-  /** Of `capture`: how busy the primary's CPUs or disk were since the end of the round before, from 0 to 1. */
+  /** The step `capture` reports the load of the primary's CPUs or disk since the previous round, from 0 (idle) to 1. */
   busyShare?: number
   /** How the primary has captured the moment: `snapshot`, `reflink` or `copy`. */
   method?: string

@@ -1,4 +1,5 @@
 /* Chooses the lines of a failed task's log that its user gets to see. The guess only adds lines, and never hides the end. */
+import { boundText } from '#base/bounded-text.js'
 import { plainLine } from '#base/plain-line.js'
 
 /** So many lines from the end of a log are searched. A database may print hundreds while it shuts down. */
@@ -51,8 +52,8 @@ export class LogEnd {
 }
 
 /**
- * The last lines of a log, and after them the earlier errors that are at least as severe as any among those. So the excerpt
- * ends with the cause even if a long shutdown has followed it.
+ * Returns the last lines of a log, followed by its most severe earlier errors, because a long shutdown may have hidden the
+ * cause. It adds none if the last lines have a more severe error.
  */
 export function excerptLog(lines: readonly string[]): string[] {
   const [earlier, last] = [lines.slice(0, -lastLinesMax), lines.slice(-lastLinesMax)]
@@ -62,10 +63,8 @@ export function excerptLog(lines: readonly string[]): string[] {
     const errors = [...new Set(earlier.filter((line) => isError(line) && !last.includes(line)))]
     // The first error is often the cause of the others.
     const chosen = errors.length > errorsMax ? errors.toSpliced(1, errors.length - errorsMax) : errors
-    if (chosen.length > 0) return [...last, earlierTitle, ...chosen.map(cut)]
+    if (chosen.length > 0) return [...last, earlierTitle, ...chosen.map((line) => boundText(line, errorLengthMax))]
     if (last.some(isError)) break
   }
   return last
 }
-
-const cut = (line: string): string => (line.length > errorLengthMax ? `${line.slice(0, errorLengthMax - 1)}…` : line)

@@ -20,7 +20,7 @@ export interface OperationJson {
   State: 'running' | 'done' | 'failed' | 'cancelled'
   /** Sentences with the progress or the verdict, one or more in a line. They have no output of tasks. */
   Message: string
-  /** Who has begun it, as in the stack's history. */
+  /** The name of its author, the same as in the stack's history. */
   By?: string
   /** When it has ended, or begun if it still runs. */
   Time?: string

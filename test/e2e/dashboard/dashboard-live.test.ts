@@ -147,7 +147,7 @@ describe('the dashboard of three managers, from a laptop', function () {
   })
 
   it('shows the site as down during a restore, and then finds the lines and requests from before it', async () => {
-    const line = `database starts in ${await manager.skep('service', 'exec', 'shop_db', 'hostname')}`
+    const line = await manager.skep('service', 'exec', 'shop_db', 'cat', '/data/rows')
     await sendRequest(lab, lab.host(2), 80, 'payroll.localhost')
     await eventually('the request has an answer', () => fetchPath(lab.host(3), '/cart/17'))
     await manager.skep('stack', 'snapshot', 'shop')

@@ -39,7 +39,7 @@ describe('the plans and words of the dashboard, with simulated nodes', function 
   it('refuses a drain and an activation whose plans are stale, and ends the warning of a drain with it', async () => {
     await using swarm = await MoveFixture.start()
     await using daemon = await serveManager(swarm.manager, swarm.control)
-    swarm.manager.bringBack('problems')
+    swarm.manager.enableLoop('problems')
     await swarm.replaceLeader()
     await swarm.deploy('db', { constraints: ['node.id!=n3'] })
     await using session = await open(daemon.host, '/nodes/n2')

@@ -114,7 +114,7 @@ export class TestManager implements AsyncDisposable {
   }
 
   /** Lets later terms run a loop that is left out. */
-  bringBack(name: string): void {
+  enableLoop(name: string): void {
     this.leftOut.delete(name)
   }
 

@@ -34,7 +34,7 @@ const needsAttention = (stack: StackStatus): boolean =>
   stack.Backup?.State === 'overdue' ||
   stack.Backup?.Test?.Passed === false
 
-/** Of several stacks, only the first few with a problem get a block, because one lost host can give all of them one. */
+/** Shows the details of only a few stacks with a problem, because one lost host can affect every stack. */
 function stackParts(stacks: readonly StackStatus[], view: View): string[][] {
   if (stacks.length < 2 || view.stack !== undefined) return stacks.map((stack) => blockLines(stack, view))
   const troubled = stacks

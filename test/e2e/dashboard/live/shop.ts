@@ -10,7 +10,7 @@ db=$(nslookup -type=a db | sed -n 's/^Address: *//p' | tail -n 1)
 printf 'Content-Type: text/plain\\r\\n\\r\\nshop\\n'
 `
 
-/** Deploys a web server with the route `NAME.localhost`, and a database that logs its container's name when it starts. */
+/** Deploys a web server with the route `NAME.localhost`, and a database that logs and stores a new id at each start. */
 export async function deployShop(manager: LabHost, name: string, ...flags: string[]): Promise<void> {
   const usual = { image: 'busybox', stop_signal: 'SIGKILL' }
   const update_config = { monitor: '1s' }
@@ -26,7 +26,11 @@ export async function deployShop(manager: LabHost, name: string, ...flags: strin
   }
   const db = {
     ...usual,
-    command: ['sh', '-c', 'echo "database starts in $$(hostname)" | tee /data/rows; exec httpd -f -p 5432 -h /etc'],
+    command: [
+      'sh',
+      '-c',
+      'echo "database starts as $$(cat /proc/sys/kernel/random/uuid)" | tee /data/rows; exec httpd -f -p 5432 -h /etc',
+    ],
     volumes: ['/data'],
     deploy: { update_config },
   }

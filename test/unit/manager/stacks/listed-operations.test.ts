@@ -50,4 +50,15 @@ describe('the operations of the stacks', () => {
     assert.equal(readShop(world, follower('shop')).Removed, undefined)
     assert.deepEqual(list(world, follower('blog')), [])
   })
+
+  it('offer no undo of a first deployment that was only scaled since', async () => {
+    await using world = await deployTwice()
+    await world.manager.store.update((tx) => {
+      const stack = tx.get('stack', 'shop') ?? assert.fail()
+      const revisions = stack.revisions.map((one) => (one.number === 2 ? { ...one, isScaling: true } : one))
+      tx.update('stack', { ...stack, revisions })
+    })
+    const { Last: last } = readShop(world)
+    assert.deepEqual([last?.Message, last?.Undo], ['The deployment of shop (revision 1) is complete.', undefined])
+  })
 })
