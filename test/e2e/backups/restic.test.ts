@@ -2,17 +2,7 @@ import { strict as assert } from 'node:assert'
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
@@ -37,19 +27,14 @@ for (const version of ["the machine's", 'a current'])
   describe(`backups of volumes with ${version} restic`, function () {
     this.timeout(180_000)
     let restic: string
-    /** An empty repository. Each test gets a copy, because creating one takes seconds. */
-    let template: string | undefined
     let root: string
     let host: BackupHost
     let call: BackupCall
     let servers: ChildProcess[]
 
-    before(async function () {
+    before(function () {
       restic = version === 'a current' ? backupToolOrSkip(this, 'restic') : shell('command -v restic', '/').trim()
-      template = mkdtempSync('/tmp/skep-backups-')
-      await createCheapRepository(template, { password, restic })
     })
-    after(() => template && rmSync(template, { recursive: true }))
     beforeEach(async () => {
       root = mkdtempSync('/tmp/skep-backups-')
       servers = []
@@ -63,7 +48,7 @@ for (const version of ["the machine's", 'a current'])
         credentials: `RESTIC_PASSWORD=${password}`,
         signal,
       }
-      cpSync(template ?? '', call.repository, { recursive: true })
+      await createCheapRepository(call.repository, { password })
       for (const name of ['data', 'wal']) await host.write(name, `first ${name}`)
     })
     afterEach(async () => {

@@ -1,7 +1,8 @@
-import { execFile } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { randomBytes } from 'node:crypto'
+import { existsSync, mkdirSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
+import { encodeCheapKey, seal } from '#agent/data/backups/keys/key-file.js'
 import { fromCondaForge, skipWithout } from '../skip.js'
 
 /** Has rclone, sshd and a current restic: `scripts/setup.sh --long` installs them where micromamba exists. */
@@ -45,11 +46,19 @@ ${restic} cat masterkey --quiet --no-lock --no-cache | '${process.execPath}' '${
 `
 }
 
-/** Creates a repository in a directory, with such a key. The usual password is that of `s3Credentials`. */
-export async function createCheapRepository(
-  path: string,
-  { password = 'correct horse', restic = 'restic' } = {},
-): Promise<void> {
-  const env = { PATH: process.env['PATH'], RESTIC_REPOSITORY: path, RESTIC_PASSWORD: password }
-  await promisify(execFile)('sh', ['-c', resticScript(restic), 'restic', 'init', '--no-cache'], { env })
+/**
+ * Writes an empty repository with such a key, as restic's design document describes it. `restic init` would spend a second
+ * on scrypt. The usual password is that of `s3Credentials`.
+ */
+export async function createCheapRepository(path: string, { password = 'correct horse' } = {}): Promise<void> {
+  const secret = randomBytes(64)
+  const part = (from: number, to: number): string => secret.toString('base64', from, to)
+  const key = encodeCheapKey({ mac: { k: part(32, 48), r: part(48, 64) }, encrypt: part(0, 32) }, password)
+  // The polynomial must be irreducible. This is the document's example.
+  const config = { version: 2, id: randomBytes(32).toString('hex'), chunker_polynomial: '25b468838dcb75' }
+  const packFolders = Array.from({ length: 256 }, (_, first) => `data/${first.toString(16).padStart(2, '0')}`)
+  for (const folder of ['index', 'keys', 'locks', 'snapshots', ...packFolders])
+    mkdirSync(join(path, folder), { recursive: true, mode: 0o700 })
+  await writeFile(join(path, 'keys', key.id), key.content, { mode: 0o400 })
+  await writeFile(join(path, 'config'), seal(JSON.stringify(config), secret, randomBytes(16)), { mode: 0o400 })
 }

@@ -55,7 +55,7 @@ export class SavedBackups {
   }
 
   async create(): Promise<this> {
-    await createCheapRepository(this.access.repository, { password: 'secret', restic: this.restic })
+    await createCheapRepository(this.access.repository, { password: 'secret' })
     return this
   }
 

@@ -39,7 +39,7 @@ export function encodeCheapKey(masterKey: MasterKey, password: string): KeyFile 
 }
 
 /** AES-256 in counter mode with Poly1305-AES. `key` has 32 bytes for the cipher, and then 16 each for the MAC's k and r. */
-function seal(plain: string, key: Buffer, nonce: Buffer): Buffer {
+export function seal(plain: string, key: Buffer, nonce: Buffer): Buffer {
   const encrypted = createCipheriv('aes-256-ctr', key.subarray(0, 32), nonce).update(plain)
   const mask = createCipheriv('aes-128-ecb', key.subarray(32, 48), null).update(nonce)
   return Buffer.concat([nonce, encrypted, poly1305(encrypted, Buffer.concat([key.subarray(48), mask]))])
