@@ -4,12 +4,14 @@ import { seesContainer } from '#api/access/filters/containers.js'
 import { filterFindings, filterProblems } from '#api/access/filters/problems.js'
 import { filterVolumeStatuses } from '#api/access/filters/resources.js'
 import { filterRevision, filterService, filterTask } from '#api/access/filters/services.js'
+import { filterStatus } from '#api/access/filters/status.js'
 import { filterChanges } from '#api/access/filters/streams.js'
 import { Scope } from '#api/access/scope.js'
 import { RecentMap } from '#base/recent-map.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 import type { ProblemJson, SubjectJson } from '#model/monitoring/problem-json.js'
+import type { StackStatus } from '#model/monitoring/status-report.js'
 import type { RevisionJson } from '#model/stacks/stack-history.js'
 import { fakeDeps } from '../../support/api/fake-backends.js'
 
@@ -37,6 +39,16 @@ function problemOf(Code: string, Kind: SubjectJson['Kind'], ID: string, more?: P
 }
 
 describe("the filters of users' answers", () => {
+  it("keep a stack's stopped services and its undo, without the names of other stacks", () => {
+    const Stopped = { Services: ['shop_web'], IsWhole: true }
+    const Undo = { Snapshots: 2, EveryHours: 1, Lacks: [], Error: 'blog_db has it', Obstacle: 'blog_db uses it' }
+    const shop: StackStatus = { Name: 'shop', Kind: 'stack', Sites: [], Versions: [], Data: [], Stopped, Undo }
+    assert.deepEqual(
+      filterStatus(viewerOf([]), { Hostname: 'h1', Role: 'manager', Stacks: [shop], Findings: [] }).Stacks,
+      [{ ...shop, Undo: { ...Undo, Error: '[hidden] has it', Obstacle: '[hidden] uses it' } }],
+    )
+  })
+
   it('keep the problems of nodes, without what those say of other stacks', () => {
     const Problems = [
       problemOf('node-down', 'node', 'h1'),

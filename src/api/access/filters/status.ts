@@ -1,4 +1,5 @@
 import type { BackupSummary } from '#model/backups/backup-summary.js'
+import type { UndoSummary } from '#model/backups/undo-summary.js'
 import type { HostLoss, LossCause } from '#model/monitoring/host-loss.js'
 import type { StatusReport } from '#model/monitoring/status-report.js'
 import type { Scope } from '../scope.js'
@@ -12,9 +13,10 @@ export function filterStatus(scope: Scope, report: StatusReport): StatusReport {
   return {
     ...pick(report, 'Hostname', 'Role', 'WhyStale'),
     Stacks: report.Stacks.map((stack) => ({
-      ...pick(stack, 'Name', 'Kind', 'HasProblem', 'Sites', 'Versions'),
+      ...pick(stack, 'Name', 'Kind', 'HasProblem', 'Sites', 'Versions', 'Stopped'),
       Data: filterProtection(scope, stack.Data),
       ...(stack.Backup && { Backup: filterBackup(scope, stack.Backup) }),
+      ...(stack.Undo && { Undo: filterUndo(scope, stack.Undo) }),
       ...(stack.HostLosses && { HostLosses: stack.HostLosses.map((loss) => filterLoss(scope, loss)) }),
     })),
     Findings: filterFindings(scope, report.Findings),
@@ -41,6 +43,15 @@ function filterLoss(scope: Scope, loss: HostLoss): HostLoss {
     ),
     Causes: filterTexts(scope, filterMessages(scope, loss.Causes.map(filterCause))),
   }
+}
+
+function filterUndo(scope: Scope, undo: UndoSummary): UndoSummary {
+  const kept = pick(undo, 'Snapshots', 'OutOfReach', 'OldestTime', 'NewestTime', 'EveryHours', 'Error', 'Lacks')
+  const { Obstacle: obstacle } = undo
+  return filterTexts(scope, {
+    ...filterMessages(scope, kept),
+    ...(obstacle && { Obstacle: scope.hideNames(obstacle) }),
+  })
 }
 
 function filterBackup(scope: Scope, summary: BackupSummary): BackupSummary {
