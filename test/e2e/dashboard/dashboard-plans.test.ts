@@ -152,6 +152,11 @@ describe('the plans and words of the dashboard, with simulated nodes', function 
       await client.stacks.deploy({ Name: 'shop', Services })
       await daemon.manager.pass(20_000, 2_000)
     }
+    // This daemon makes no events by itself.
+    const [before, after] = ['1', '2'].map((digit) => `redis:8@sha256:${digit.repeat(64)}`)
+    const Attributes = { name: 'shop_redis', 'image.old': before ?? '', 'image.new': after ?? '' }
+    const event = { Type: 'service', Action: 'update', scope: 'swarm', time: 2, timeNano: 2e9 } as const
+    daemon.backends.events.remembered.push({ ...event, Actor: { ID: 'redis', Attributes } })
     await using session = await open(daemon.host, '/')
     const { page } = session
     const awaitedTexts = {

@@ -155,7 +155,7 @@ export function testServices(shared: SharedSwarm): void {
   it('has past and new events in its timeline, as text, and filters them', async () => {
     await page.goto('/timeline?search=api')
     const rows = page.locator('.timeline li')
-    await rows.filter({ hasText: /service api\s*created\s*by socket/ }).waitFor()
+    await rows.filter({ hasText: /service api\s*created\s*by root@\S+/ }).waitFor()
     await manager.skep('service', 'update', '-d', '--label-add', 'a=b', 'api')
     await rows.filter({ hasText: 'changed labels' }).waitFor()
     await page.getByLabel('Filter events').fill('')

@@ -114,9 +114,10 @@ export function testUsersRights(shared: SharedSwarm): void {
   it('lets a deployer work on a service, but not on a node', async () => {
     await changeUser('deployer')
     const offers = await listOffers({ '/services/shop_web': 'Scale', [taskPath]: 'Open a shell' })
+    // The moments are the snapshot, and the standby copy once it is made.
     assert.match(
       offers.join(),
-      /^Scale,Restart,Roll back,Show values,Roll back[^,]*,Open a copy,Restore,(Roll back[^,]*,)?Open a shell$/,
+      /^Scale,Restart,Roll back,Show values,Roll back[^,]*,(Open a copy,Restore,){1,2}(Roll back[^,]*,)?Open a shell$/,
     )
     await page.goto(taskPath)
     await findButton('Open a shell').click()
