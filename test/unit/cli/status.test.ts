@@ -157,6 +157,30 @@ describe('skep status', () => {
     assert.doesNotMatch(text, /.{81}/)
   })
 
+  it('counts a cause once, shows its effects below it, and lets none of them hide another cause', () => {
+    const effect = (Message: string, Level: StatusFinding['Level'] = 'problem'): StatusFinding => {
+      return { Check: '', Level, Message, Incident: 1, IsEffect: true }
+    }
+    const Findings: StatusFinding[] = [
+      { ...effect('db is down.'), Remedy: 'Restore it.' },
+      { Check: '', Level: 'problem', Message: 'h2 is down.', Incident: 1 },
+      ...Array.from({ length: 7 }, (_, at) => effect(`web${at} is down.`)),
+      { Check: '', Level: 'problem', Message: 'The disk is full.' },
+      effect('The copy is late.', 'warning'),
+    ]
+    assert.deepEqual(statusText(report([], { Findings }), view).split('\n').slice(2), [
+      'PROBLEM  h2 is down.',
+      '         Effect: db is down.',
+      '         -> Restore it.',
+      ...[0, 1, 2, 3, 4].map((at) => `         Effect: web${at} is down.`),
+      'PROBLEM  The disk is full.',
+      '         "skep doctor" shows 2 more.',
+      '',
+      '2 problems.',
+      '',
+    ])
+  })
+
   it("shows control characters as text, and keeps a remedy's command on one line", () => {
     const command = '"skep service logs a_service_with_a_long_name"'
     const Findings = [

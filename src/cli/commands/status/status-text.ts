@@ -1,6 +1,7 @@
 import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
 import { losesEverything } from '#model/data/protection.js'
+import { groupEffects, withoutEffects } from '#model/monitoring/incidents.js'
 import type { SiteState } from '#model/monitoring/site.js'
 import {
   hasFailingSite,
@@ -62,31 +63,53 @@ function describeScope({ Hostname: host, Role, Stacks, WhyStale }: StatusReport,
   return Stacks.length > 0 ? `All stacks, checked from ${host}.${stale}` : `There are no stacks yet.${stale}`
 }
 
+const isLoss = ({ Code }: StatusFinding): boolean => Code === 'volume-move' || Code === 'volume-kept-aside'
+
 /** Only a few warnings are shown, so that they never push a problem off the screen. All that tell of lost writes are. */
-function findingLines(findings: readonly StatusFinding[], { columns, logs }: View): string[] {
-  const merged = mergeHosts(findings)
-  const problems = merged.filter(({ Level }) => Level === 'problem')
-  const all = merged.filter(({ Level }) => Level === 'warning')
-  const losses = sortByNews(all.filter(({ Code }) => Code === 'volume-move' || Code === 'volume-kept-aside'))
+function findingLines(findings: readonly StatusFinding[], view: View): string[] {
+  const { columns } = view
+  const losses = sortByNews(mergeHosts(findings.filter((one) => one.Level === 'warning' && isLoss(one))))
   const newestKept = losses.find(({ Code }) => Code === 'volume-kept-aside')
-  const warnings = sortByNews(all.filter((one) => !losses.includes(one)))
+  const warnings = sortByNews(
+    mergeHosts(withoutEffects(findings).filter((one) => one.Level === 'warning' && !isLoss(one))),
+  )
+  const problems = listProblems(findings.filter(({ Level }) => Level === 'problem'))
   const lines = [
-    ...problems
-      .slice(0, shownMax.problem)
-      .flatMap(({ Message, Remedy, Failure }) => [
-        ...wrapAfter('PROBLEM  ', Message, columns),
-        ...(logs?.get(Failure?.TaskID ?? '') ?? []).flatMap((line) => logRows(line, columns)),
-        ...(Remedy === undefined ? [] : wrapAfter('         -> ', Remedy, columns)),
-      ]),
+    ...problems.shown.flatMap(({ finding, head }) => problemLines(head, finding, view)),
     ...losses.flatMap((one) => [
       ...wrapAfter('WARNING  ', one.Message, columns),
       ...(one === newestKept && one.Remedy !== undefined ? wrapAfter('         -> ', one.Remedy, columns) : []),
     ]),
     ...warnings.slice(0, shownMax.warning).flatMap(({ Message }) => wrapAfter('WARNING  ', Message, columns)),
   ]
-  const hidden = Math.max(0, problems.length - shownMax.problem) + Math.max(0, warnings.length - shownMax.warning)
+  const hidden = problems.hidden + Math.max(0, warnings.length - shownMax.warning)
   if (hidden > 0) lines.push(`         "skep doctor" shows ${hidden} more.`)
   return lines
+}
+
+/** Effects follow their cause, in the rows that the causes leave. */
+function listProblems(problems: readonly StatusFinding[]): {
+  shown: { finding: StatusFinding; head: string }[]
+  hidden: number
+} {
+  const causes = mergeHosts(withoutEffects(problems))
+  const effects = new Map([...groupEffects(problems)].map(([{ Incident }, same]) => [Incident, mergeHosts(same)]))
+  const effectsOf = ({ Incident }: StatusFinding): StatusFinding[] => effects.get(Incident) ?? []
+  const all = [...causes, ...causes.flatMap(effectsOf)]
+  const kept = new Set(all.slice(0, shownMax.problem))
+  const rows = causes.flatMap((cause) => [
+    { finding: cause, head: 'PROBLEM  ' },
+    ...effectsOf(cause).map((finding) => ({ finding, head: '         Effect: ' })),
+  ])
+  return { shown: rows.filter(({ finding }) => kept.has(finding)), hidden: all.length - kept.size }
+}
+
+function problemLines(head: string, { Message, Remedy, Failure }: StatusFinding, { columns, logs }: View): string[] {
+  return [
+    ...wrapAfter(head, Message, columns),
+    ...(logs?.get(Failure?.TaskID ?? '') ?? []).flatMap((line) => logRows(line, columns)),
+    ...(Remedy === undefined ? [] : wrapAfter('         -> ', Remedy, columns)),
+  ]
 }
 
 /** A program's line keeps its blanks, so it is not wrapped at words. */
@@ -128,7 +151,7 @@ function sumUp({ Role, Hostname, Stacks, Findings }: StatusReport): string {
     return length === 0 ? [] : `${count(length, 'site')} ${length === 1 ? one : several}.`
   })
   const [problems = 0, warnings = 0] = ['problem', 'warning'].map(
-    (level) => Findings.filter(({ Level }) => Level === level).length,
+    (level) => withoutEffects(Findings).filter(({ Level }) => Level === level).length,
   )
   const verdict =
     problems === 0 ? `No problems${Role === 'member' ? ` on ${Hostname}` : ''}` : count(problems, 'problem')
