@@ -123,9 +123,10 @@ function toTaskHeaders(given: IncomingHttpHeaders, backend: CopyBackend, ownOrig
   }
 }
 
-/** Redirects and cookies stay with the copy. */
+/** Redirects and cookies stay with the copy. Browsers share cookies among ports, so it may set none of the dashboard's. */
 function toBrowserHeaders(given: IncomingHttpHeaders, { origin }: CopyBackend, ownOrigin: string): IncomingHttpHeaders {
-  const { connection: _, location, 'set-cookie': cookies, ...rest } = given
+  const { connection: _, location, 'set-cookie': all, ...rest } = given
+  const cookies = all?.filter((one) => !one.startsWith(cookiePrefix))
   const target = location === undefined ? null : URL.parse(location, ownOrigin)
   const isOriginal = origin !== undefined && target?.hostname === new URL(origin).hostname
   return {

@@ -30,7 +30,7 @@ describe("the dashboard's view of a sealed copy", () => {
     task = createServer((request, response) => {
       const { url, headers } = request
       response.setHeader('Location', 'https://shop.example.com/login?next=1')
-      response.setHeader('Set-Cookie', 'session=1; Domain=shop.example.com; Path=/')
+      response.setHeader('Set-Cookie', ['session=1; Domain=shop.example.com; Path=/', 'skep-dashboard-1=other'])
       void text(request).then((body) =>
         response.end([url, headers.host, headers.origin, headers.cookie, body].join('|')),
       )
