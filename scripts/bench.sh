@@ -29,6 +29,7 @@
 #   npm run bench -- autoscale idle-services            the replicas for a fivefold load; the CPU for sleeping services and schedules
 #   npm run bench -- at-rest --peer 0.5.0               the leader's writes, CPU and memory with 200 healthy services
 #   npm run bench -- dashboard                          its size, drawing 5,000 tasks, memory over ten minutes of updates
+#   npm run bench -- lists                              commands and pages with 4 and 40 stacks and 2,000 moments; a dead site in the dashboard
 #   npm run bench -- move                               a move of a volume, beside rsync itself
 #   npm run bench -- migrate                            the pause of a stack and of a project that move from Docker, beside its three parts
 #   npm run bench -- hosts                              node add over ssh: three hosts beside one

@@ -57,6 +57,7 @@ import { benchHttpRoutes } from './http-routes.js'
 import { timedDocker, type MeasuredEngine } from './measured-engine.js'
 import { benchIdleServices } from './idle-services.js'
 import { removeLabsAndExit, removeLabsOnInterrupt } from './interrupt.js'
+import { benchLists } from './lists.js'
 import { benchLogs } from './logs.js'
 import { benchMemory } from './memory.js'
 import { benchMigrate } from './migrate.js'
@@ -164,6 +165,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   wake: (context) => benchWake(context, { daemon: resolve(values.daemon), peer: peer === 'docker' }),
   autoscale: (context) => benchAutoscale(context, resolve(values.daemon)),
   dashboard: benchDashboard,
+  lists: benchLists,
   raft: benchRaft,
   usage: benchUsage,
   'at-rest': (context) => benchAtRest(context, resolve(values.daemon), isEarlierRelease(peer) ? peer : undefined),
