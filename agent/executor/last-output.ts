@@ -9,5 +9,5 @@ export async function readLastOutput(engine: Pick<TaskEngine, 'logs'>, container
   const { chunks } = await engine.logs(containerId, options, new AbortController().signal)
   const end = new LogEnd()
   for await (const { data } of chunks) end.add(data)
-  return Buffer.from(excerptLog(end.lines).join('\n')).subarray(-lastBytesMax).toString('utf8')
+  return excerptLog(end.lines, lastBytesMax).join('\n')
 }

@@ -5,7 +5,7 @@ import { excerptLog, lastLinesMax, LogEnd } from '#model/monitoring/log-excerpt.
 import type { Context } from '../context.js'
 
 /** More of a log's end would push the rest of a report off the screen. */
-const charactersMax = 16 * 1024
+const bytesMax = 16 * 1024
 /** A node that is away must not hold up the answer. */
 const timeoutMs = 10_000
 
@@ -22,8 +22,7 @@ export async function readLastLines(context: Context, task: SwarmTask, count = l
   } catch (thrown) {
     if (end.lines.length === 0) return [`(cannot read the log: ${messageOf(thrown)})`]
   }
-  const text = excerptLog(end.lines.slice(-count)).join('\n').slice(-charactersMax)
-  return text === '' ? [] : text.split('\n')
+  return excerptLog(end.lines.slice(-count), bytesMax)
 }
 
 /** The end of a task's log, and then each line as it comes. A progress bar that returns to its line's start makes lines too. */
@@ -32,7 +31,7 @@ export async function* followLines({ api }: Context, task: SwarmTask, signal: Ab
   let rest = ''
   for await (const { data } of await api.tasks.logs(task.ID ?? '', hasTty(task), { ...query, follow: true }, signal)) {
     const lines = (rest + decoder.decode(data, { stream: true })).split(/[\r\n]+/)
-    rest = (lines.pop() ?? '').slice(0, charactersMax)
+    rest = (lines.pop() ?? '').slice(0, bytesMax)
     yield* lines.filter((line) => line !== '')
   }
   if (rest !== '') yield rest

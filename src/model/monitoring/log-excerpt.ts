@@ -1,5 +1,4 @@
 /* Chooses the lines of a failed task's log that its user gets to see. The guess only adds lines, and never hides the end. */
-import { boundText } from '#base/bounded-text.js'
 import { plainLine } from '#base/plain-line.js'
 
 /** So many lines from the end of a log are searched. A database may print hundreds while it shuts down. */
@@ -9,18 +8,27 @@ export const lastLinesMax = 10
 const errorsMax = 3
 /** A line says what is wrong near its start. */
 const errorLengthMax = 500
+/** pino and zerolog write the message after all other fields, so a shortened error keeps this much of its end. */
+const errorEndLength = 150
 
 const earlierTitle = '--- errors before these lines:'
 
-/** The level of a line, as JSON, logfmt, glog, and the formats of PostgreSQL, MySQL, nginx, Python and Java write it. */
-function levelPattern(letter: string, words: string): RegExp {
+/**
+ * The level of a line, as JSON, logfmt, glog, and the formats of PostgreSQL, MySQL, nginx, Python, Java, .NET and PHP write
+ * it. `short` is the level in zerolog and Serilog, and `number` in pino and Bunyan.
+ */
+function levelPattern(letter: string, short: string, number: number, words: string): RegExp {
   const [upper, any] = [words.toUpperCase(), `(?:${words}|${words.toUpperCase()})`]
+  const capitalized = words.replace(/\b\w/g, (first) => first.toUpperCase())
   const forms = [
     `"s": ?"${letter}"`,
     `^${letter}\\d{4} `,
-    `\\b(?:level|severity|levelname)"?[=:] ?"?${any}\\b`,
+    `\\b(?:level|severity|level_?name)"?[=:] ?"?${any}\\b`,
+    `"(?:(?:Log)?Level|level|@l)": ?"(?:${capitalized})"`,
+    `"level": ?${number}[,}]`,
+    `\\] [\\w-]+\\.(?:${upper}): `,
     `\\[(?:\\w+:)?${any}\\]`,
-    `(?:^|[\\s[|])(?:${upper})(?:$|[\\s:\\]|])`,
+    `(?:^|[\\s[|])(?:${upper}|${short})(?:$|[\\s:\\]|])`,
     `^${any}:`,
   ]
   return new RegExp(forms.join('|'))
@@ -29,10 +37,10 @@ function levelPattern(letter: string, words: string): RegExp {
 /** The most severe comes first. An exception ranks with a fatal error, because many programs end with nothing else. */
 const severities = [
   [
-    levelPattern('F', 'fatal|panic|critical|crit|emerg'),
+    levelPattern('F', 'FTL', 60, 'fatal|panic|critical|crit|emerg'),
     /^(?:Caused by: |Exception in thread \S+ )?[\w.$]*(?:Error|Exception)(?: \[\w+\])?(?::|$)/,
   ],
-  [levelPattern('E', 'error|severe')],
+  [levelPattern('E', 'ERR', 50, 'error|severe')],
 ]
 
 /** Collects the end of a log, in bounded memory. */
@@ -53,9 +61,13 @@ export class LogEnd {
 
 /**
  * Returns the last lines of a log, followed by its most severe earlier errors, because a long shutdown may have hidden the
- * cause. It adds none if the last lines have a more severe error.
+ * cause. It adds none if the last lines have a more severe error. With their line breaks, they have at most `bytesMax`.
  */
-export function excerptLog(lines: readonly string[]): string[] {
+export function excerptLog(lines: readonly string[], bytesMax = Infinity): string[] {
+  return shortenLongest(chooseLines(lines), bytesMax)
+}
+
+function chooseLines(lines: readonly string[]): string[] {
   const [earlier, last] = [lines.slice(0, -lastLinesMax), lines.slice(-lastLinesMax)]
   for (const patterns of severities) {
     const isError = (line: string): boolean =>
@@ -63,8 +75,37 @@ export function excerptLog(lines: readonly string[]): string[] {
     const errors = [...new Set(earlier.filter((line) => isError(line) && !last.includes(line)))]
     // The first error is often the cause of the others.
     const chosen = errors.length > errorsMax ? errors.toSpliced(1, errors.length - errorsMax) : errors
-    if (chosen.length > 0) return [...last, earlierTitle, ...chosen.map((line) => boundText(line, errorLengthMax))]
+    if (chosen.length > 0) return [...last, earlierTitle, ...chosen.map(shortenError)]
     if (last.some(isError)) break
   }
   return last
+}
+
+function shortenError(line: string): string {
+  if (line.length <= errorLengthMax) return line
+  return `${line.slice(0, errorLengthMax - errorEndLength - 1)}…${line.slice(-errorEndLength)}`.toWellFormed()
+}
+
+const encoder = new TextEncoder()
+const countBytes = (text: string): number => encoder.encode(text).length
+
+/** Cuts the ends off the longest lines, so that one flood of text pushes out neither its own start nor another line. */
+function shortenLongest(lines: string[], bytesMax: number): string[] {
+  if (countBytes(lines.join('\n')) <= bytesMax) return lines
+  // Of a progress bar that returns to the start of its line, only the last state counts.
+  const plain = lines.map(plainLine)
+  const sizes = plain.map(countBytes).sort((a, b) => a - b)
+  let leftBytes = bytesMax - lines.length
+  for (const [at, size] of sizes.entries()) {
+    const shareBytes = Math.floor(leftBytes / (sizes.length - at))
+    if (size > shareBytes) return plain.map((line) => cutToBytes(line, shareBytes))
+    leftBytes -= size
+  }
+  return plain
+}
+
+function cutToBytes(line: string, bytesMax: number): string {
+  if (countBytes(line) <= bytesMax) return line
+  const { read } = encoder.encodeInto(line, new Uint8Array(bytesMax - countBytes('…')))
+  return `${line.slice(0, read)}…`
 }
