@@ -188,7 +188,18 @@ export function serviceHealth(
   // A task that waits for the restart delay is not yet meant to run.
   if (tasks.some(hasFailed) && current.some(({ DesiredState }) => DesiredState === 'ready'))
     return health('warning', 'restarting')
-  return tasks.length === 0 || current.length > running ? health('busy', 'starting') : health('idle', 'complete')
+  if (tasks.length === 0 || current.length > running) return health('busy', 'starting')
+  // A failed task has no successor for a moment, or none at all if its restart policy says so.
+  return listLatestTasks(tasks).some(hasFailed) ? health('warning', 'failed') : health('idle', 'complete')
+}
+
+/** The latest task of each slot, or of each node for a global service. */
+function listLatestTasks(tasks: readonly TaskSummary[]): TaskSummary[] {
+  const createdMs = ({ CreatedAt = '' }: TaskSummary): number => Date.parse(CreatedAt)
+  const slots = groupBy(tasks, ({ Slot, NodeID }) => Slot || NodeID)
+  return [...slots.values()].map((slot) =>
+    slot.reduce((one, other) => (createdMs(other) > createdMs(one) ? other : one)),
+  )
 }
 
 /** The tasks that run, and those that should. A migration that has completed lacks none. */

@@ -72,6 +72,15 @@ describe("a service's tasks in the dashboard", () => {
     assert.equal(labelOf(task(1, 1, 'failed', 'exit 3'), task(1, 2, 'running'), task(2, 3, 'preparing')), 'starting')
   })
 
+  it('calls a service complete only if the latest task of no slot has failed', () => {
+    const describe = (...all: TaskSummary[]): string => {
+      const { tone, label } = serviceHealth(service, all, [], new Map())
+      return `${tone} ${label}`
+    }
+    assert.equal(describe(task(1, 1, 'rejected', 'no such path'), task(2, 2, 'complete')), 'warning failed')
+    assert.equal(describe(task(1, 2, 'complete'), task(1, 1, 'failed', 'exit 3')), 'idle complete')
+  })
+
   it('says the same of a crash loop whether its task runs at the moment or not', () => {
     const loop = { Check: 'tasks', Level: 'problem', Message: '', Code: 'service-restarting' } as const
     for (const state of ['running', 'failed'] as const)
