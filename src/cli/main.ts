@@ -133,9 +133,11 @@ function flushStream(stream: NodeJS.WriteStream): Promise<void> {
 function main(): void {
   const signals = new Signals()
   for (const stream of [process.stdout, process.stderr])
-    stream.on('error', ({ code }: NodeJS.ErrnoException) =>
-      code === 'EPIPE' ? signals.closeOutput() : process.exit(1),
-    )
+    stream.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+      if (code === 'EPIPE') return signals.closeOutput()
+      if (stream === process.stdout) process.stderr.write(`skep: cannot write the output: ${message}\n`)
+      return process.exit(1)
+    })
   setDefaultAutoSelectFamilyAttemptTimeout(addressAttemptMs)
   const program: Program = {
     sections: async () => (await import('./tree.js')).sections,
