@@ -1,8 +1,8 @@
 import { invalid } from '#base/errors.js'
 import type { GenericResource, ResourceRequirements } from '#model/services/resources.js'
+import { memoryBytesMin } from '#model/size-limits.js'
 
 const nanoCpusMin = 1_000_000
-const memoryBytesMin = 4 * 1024 * 1024
 
 /** Limits and reservations of a task. 0 means none. */
 export function validateResources({ limits, reservations, swapBytes, memorySwappiness }: ResourceRequirements): void {

@@ -6,3 +6,5 @@ export const requestBytesMax = 4 * 1024 * 1024
 export const transactionBytesMax = 1.5 * 1024 * 1024
 /** MAX_ARG_STRLEN of Linux, with the name and the final zero byte. No program starts with a longer variable. */
 export const variableBytesMax = 128 * 1024
+/** The smallest memory limit or reservation of a task, as in Docker. */
+export const memoryBytesMin = 4 * 1024 * 1024

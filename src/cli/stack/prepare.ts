@@ -1,5 +1,6 @@
 import { invalid, kindOf, StatusError } from '#base/errors.js'
 import { joinWords } from '#base/words.js'
+import { KeyMistakesError } from '#compose/key-places.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { Network } from '#model/engine-api/network.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
@@ -15,7 +16,7 @@ import { confirmPublicPorts } from '../options/private-ports.js'
 import { applyComposeMeaning } from './compose-rule/meaning.js'
 import { allowEmptyData, withoutRefusals } from './compose-rule/refusals.js'
 import { withEmptyEntrypoints } from './defaults.js'
-import { checkSpec, checkTotalSize } from './early-checks.js'
+import { checkSpec, checkTotalSize, findWrongSettings } from './early-checks.js'
 import { keepEquivalents } from './equivalents.js'
 import { FileWarnings, listFileWarnings, listIgnoredSettings } from './file-warnings.js'
 import { dropIgnoredByDocker } from './ignored-by-docker.js'
@@ -23,6 +24,7 @@ import { ignoredOptions } from './ignored.js'
 import { labelImplicitVolumes } from './implicit-volume-labels.js'
 import { impliedNames } from './implied-names.js'
 import type { StackFile } from './load.js'
+import { findMissingDependencies } from './missing-dependencies.js'
 import { Mistakes } from './mistakes.js'
 import { listStackServices, scopedName } from './names.js'
 import { noSharing, planSharing } from './namespaces/sharing.js'
@@ -124,6 +126,7 @@ export async function prepareStack(
   // A host that is no manager refuses now, and not after the builds.
   const before = await listPresent()
   let present = before
+  checkAgainstStack(stack, file, converted.unordered, present, options)
   const reading = reviewFile(context, stack, { written, specs: converted.unordered, present }, options, warnings)
   if (options.build && services.some(([, { build }]) => build)) {
     options.newerImages?.ask(before)
@@ -197,6 +200,23 @@ export async function prepareStack(
     headlines,
     ...(project && { project }),
   }
+}
+
+/** Throws `invalid` for the mistakes that depend on what the stack has already. */
+function checkAgainstStack(
+  stack: string,
+  file: StackFile,
+  specs: readonly ServiceSpec[],
+  present: readonly SwarmService[],
+  { hasDefaults }: ImageOptions,
+): void {
+  // With the defaults, a service that the file lacks is removed.
+  const staying = hasDefaults ? [] : present.map(({ Spec }) => shortName(stack, Spec?.Name ?? ''))
+  const mistakes = [
+    ...findWrongSettings(stack, file, specs, present),
+    ...findMissingDependencies(dropIgnoredByDocker(file, stack, present).file, staying),
+  ]
+  if (mistakes.length > 0) throw file.locations.locate(new KeyMistakesError(mistakes))
 }
 
 /** Throws as `reviewAdditions` does, and warns of the settings without effect that the stack has had before. */

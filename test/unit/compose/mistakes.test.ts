@@ -99,6 +99,20 @@ describe('a mistake in a Compose file', () => {
       [withWeb('', 'networks:\n  default:\n    ipam: {config: [{subnet: x}]}'), '7: networks.default.ipam.config: "x"'],
       [withWeb('', 'x-backup: sometimes'), '5: x-backup: invalid schedule'],
       [withWeb('depends_on: [web]'), '4: dependency cycle detected'],
+      [
+        withWeb('mem_limit: 512'),
+        '4: services.web.mem_limit: the memory limit is 512 bytes, and must be at least 4MiB',
+      ],
+      [
+        withWeb('deploy:\n  replicas: 2\n  resources: {limits: {memory: 64m}, reservations: {memory: 1g}}'),
+        '6: services.web.deploy.resources: the memory reservation is more than the limit',
+      ],
+      [withWeb('tmpfs: [/run]\nvolumes: [./a:app]'), '5: services.web.volumes: the path "app" in the container must'],
+      [
+        withWeb('deploy:\n  labels:\n    a: b\n    skep.http: a.test=eighty'),
+        '7: services.web.deploy.labels.skep.http: invalid HTTP route',
+      ],
+      [withWeb('user: a\nx-canary: some'), '5: services.web.x-canary: '],
     ]
     for (const [stdin, start] of refusals) {
       const { code, stderr } = await runLine('stack deploy -d -c - shop', { host: daemon.host, stdin })
@@ -109,5 +123,31 @@ describe('a mistake in a Compose file', () => {
       daemon.calls.filter(({ method }) => method !== 'GET'),
       [],
     )
+  })
+
+  /** Deploys to a stack that has a service with this name and these labels. Returns `sent` if the managers were asked, or else the errors. */
+  async function deployOver(name: string, labels: object, stdin: string): Promise<string> {
+    const Labels = { 'com.docker.stack.namespace': 'shop', ...labels }
+    const present = { ID: 's1', Version: { Index: 1 }, Spec: { Name: name, Labels } }
+    await using daemon = await FakeDaemon.start({ ...deploymentAnswers, 'GET /services': [present] })
+    const line = 'stack deploy -d --resolve-image never -c - shop'
+    const { stderr } = await runLine(line, { host: daemon.host, stdin })
+    return daemon.calls.some(({ method }) => method === 'POST') ? 'sent' : stderr.trimEnd()
+  }
+
+  it('is left to the managers in a label that the service has already', async () => {
+    const labels = { 'skep.http': 'a.test=eighty' }
+    assert.equal(await deployOver('shop_web', labels, withWeb(`deploy: {labels: ${JSON.stringify(labels)}}`)), 'sent')
+  })
+
+  it('is a dependency on a service that neither the file nor the stack has', async () => {
+    const deploy = (dependency: string): Promise<string> =>
+      deployOver('shop_queue', {}, withWeb(`depends_on: ${dependency}`, '  cache: {image: x, profiles: [big]}'))
+    assert.equal(
+      await deploy('[cahce]'),
+      'standard input:4: services.web.depends_on: there is no service "cahce". Did you mean cache?',
+    )
+    for (const dependency of ['[cache]', '[queue]', '{mail: {condition: service_started, required: false}}'])
+      assert.equal(await deploy(dependency), 'sent')
   })
 })
