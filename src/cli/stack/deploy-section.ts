@@ -42,7 +42,7 @@ export function deploySettings(key: string, service: Service, runsToEnd: boolean
         MaxReplicas: placement.max_replicas_per_node,
       }),
       Resources: resources(service),
-      ...defined({ RestartPolicy: restartPolicy(keyPath, service, runsToEnd) }),
+      ...defined({ RestartPolicy: restartPolicy(key, service, runsToEnd) }),
     },
   }
 }
@@ -95,19 +95,28 @@ function rollout(keyPath: string, config: Deploy['update_config']): ServiceSpec[
   }
 }
 
+/** What Compose takes for `restart`, and what YAML makes of a bare yes or no. */
+const restartForm = /^(?:|no|none|false|always|any|true|unless-stopped|on-failure)(?::\d+)?$/
+
 /** `deploy.restart_policy`, or `restart`. Without either, a migration runs once, as in Compose. See also `setRestartRule`. */
-function restartPolicy(keyPath: string, { deploy, restart }: Service, runsToEnd: boolean): TaskSpec['RestartPolicy'] {
+function restartPolicy(key: string, { deploy, restart }: Service, runsToEnd: boolean): TaskSpec['RestartPolicy'] {
   const policy = deploy?.restart_policy
   if (policy)
     return defined({
-      Condition: oneOf(`${keyPath}.restart_policy.condition`, policy.condition, ['none', 'on-failure', 'any'] as const),
+      Condition: oneOf(`services.${key}.deploy.restart_policy.condition`, policy.condition, [
+        'none',
+        'on-failure',
+        'any',
+      ] as const),
       Delay: policy.delay,
       MaxAttempts: policy.max_attempts,
       Window: policy.window,
     })
   if (restart === undefined && runsToEnd) return { Condition: 'none' }
+  if (!restartForm.test(restart ?? ''))
+    throw invalid(`services.${key}.restart must be "no", always, unless-stopped, on-failure or on-failure:ATTEMPTS`)
   const [word, attempts] = restart?.split(':') ?? []
-  if (word === 'no' || word === 'false') return { Condition: 'none' }
+  if (word === 'no' || word === 'none' || word === 'false') return { Condition: 'none' }
   if (word !== 'on-failure') return undefined
   return { Condition: 'on-failure', ...(attempts !== undefined && { MaxAttempts: Number(attempts) }) }
 }

@@ -65,7 +65,7 @@ function readAsDocker(written: Service, present: ServiceSpec): { service: Servic
   // Docker refuses a file with conditions, so those were written for skep.
   const conditions = new Set(Object.values(dependencies).map(({ condition }) => condition))
   if (conditions.size === 1 && conditions.has('service_started')) keys.push('depends_on')
-  if (restart === 'no' && !deploy?.restart_policy) keys.push('restart')
+  if ((restart === 'no' || restart === 'none') && !deploy?.restart_policy) keys.push('restart')
   // Only some releases of Docker apply this key.
   if (written.oom_score_adj && !present.TaskTemplate?.ContainerSpec?.OomScoreAdj) keys.push('oom_score_adj')
   const service = structuredClone(written)

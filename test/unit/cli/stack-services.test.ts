@@ -23,6 +23,15 @@ describe('a service of a stack', () => {
     assert.equal(Object.values(services[0]?.Labels ?? {}).filter((value) => value === 'v2').length, 2)
   })
 
+  it('is not restarted with "restart: none", and refuses a word that Compose refuses', async () => {
+    const { services } = await deploy('services: {a: {image: x, restart: none}}')
+    assert.deepEqual(services[0]?.TaskTemplate?.RestartPolicy, { Condition: 'none' })
+    for (const word of ['never', 'on_failure', 'on-failure:often']) {
+      const { code, stderr } = await deploy(`services: {a: {image: x, restart: "${word}"}}`)
+      assert.match(`${code} ${stderr}`, /^1 standard input:1: services\.a\.restart must be "no", always, /)
+    }
+  })
+
   it('has log options without a driver, and no log driver for an empty section', async () => {
     const { services } = await deploy(
       'services: {a: {image: x, logging: {options: {max-size: 1m}}}, b: {image: x, logging: {}}}',
