@@ -163,13 +163,14 @@ describe('skep status', () => {
     }
     const Findings: StatusFinding[] = [
       { ...effect('db is down.'), Remedy: 'Restore it.' },
-      { Check: '', Level: 'problem', Message: 'h2 is down.', Incident: 1 },
-      ...Array.from({ length: 7 }, (_, at) => effect(`web${at} is down.`)),
+      { Check: '', Level: 'problem', Message: 'h2 is down.', Remedy: 'Start it.', Incident: 1 },
+      ...Array.from({ length: 7 }, (_, at) => ({ ...effect(`web${at} is down.`), Remedy: 'Start it.' })),
       { Check: '', Level: 'problem', Message: 'The disk is full.' },
       effect('The copy is late.', 'warning'),
     ]
     assert.deepEqual(statusText(report([], { Findings }), view).split('\n').slice(2), [
       'PROBLEM  h2 is down.',
+      '         -> Start it.',
       '         Effect: db is down.',
       '         -> Restore it.',
       ...[0, 1, 2, 3, 4].map((at) => `         Effect: web${at} is down.`),

@@ -75,7 +75,7 @@ function findingLines(findings: readonly StatusFinding[], view: View): string[] 
   )
   const problems = listProblems(findings.filter(({ Level }) => Level === 'problem'))
   const lines = [
-    ...problems.shown.flatMap(({ finding, head }) => problemLines(head, finding, view)),
+    ...problems.shown.flatMap((row) => problemLines(row, view)),
     ...losses.flatMap((one) => [
       ...wrapAfter('WARNING  ', one.Message, columns),
       ...(one === newestKept && one.Remedy !== undefined ? wrapAfter('         -> ', one.Remedy, columns) : []),
@@ -87,28 +87,32 @@ function findingLines(findings: readonly StatusFinding[], view: View): string[] 
   return lines
 }
 
+interface ProblemRow {
+  finding: StatusFinding
+  /** Set for an effect. */
+  cause?: StatusFinding
+}
+
 /** Effects follow their cause, in the rows that the causes leave. */
-function listProblems(problems: readonly StatusFinding[]): {
-  shown: { finding: StatusFinding; head: string }[]
-  hidden: number
-} {
+function listProblems(problems: readonly StatusFinding[]): { shown: ProblemRow[]; hidden: number } {
   const causes = mergeHosts(withoutEffects(problems))
   const effects = new Map([...groupEffects(problems)].map(([{ Incident }, same]) => [Incident, mergeHosts(same)]))
   const effectsOf = ({ Incident }: StatusFinding): StatusFinding[] => effects.get(Incident) ?? []
   const all = [...causes, ...causes.flatMap(effectsOf)]
   const kept = new Set(all.slice(0, shownMax.problem))
   const rows = causes.flatMap((cause) => [
-    { finding: cause, head: 'PROBLEM  ' },
-    ...effectsOf(cause).map((finding) => ({ finding, head: '         Effect: ' })),
+    { finding: cause },
+    ...effectsOf(cause).map((finding) => ({ finding, cause })),
   ])
   return { shown: rows.filter(({ finding }) => kept.has(finding)), hidden: all.length - kept.size }
 }
 
-function problemLines(head: string, { Message, Remedy, Failure }: StatusFinding, { columns, logs }: View): string[] {
+function problemLines({ finding, cause }: ProblemRow, { columns, logs }: View): string[] {
+  const { Message, Remedy, Failure } = finding
   return [
-    ...wrapAfter(head, Message, columns),
+    ...wrapAfter(cause ? '         Effect: ' : 'PROBLEM  ', Message, columns),
     ...(logs?.get(Failure?.TaskID ?? '') ?? []).flatMap((line) => logRows(line, columns)),
-    ...(Remedy === undefined ? [] : wrapAfter('         -> ', Remedy, columns)),
+    ...(Remedy === undefined || Remedy === cause?.Remedy ? [] : wrapAfter('         -> ', Remedy, columns)),
   ]
 }
 
