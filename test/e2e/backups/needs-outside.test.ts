@@ -61,8 +61,8 @@ describe('the test of a stack that downloads its settings at each start, and nev
     for (const stream of [command.stdout, command.stderr])
       stream?.on('data', (data: Buffer) => (output += data.toString()))
     const advice =
-      /_web \| no settings\n[^]*The log goes on.*\n.*If web needs that .*"x-backup-check: off".*\nTo end .*\n$/
-    await eventually('the advice is below the log', async () => advice.test(output), { timeoutMs: 120_000 })
+      /If web needs that .*"x-backup-check: off".*\nTo end .*\n[^]*_web \| no settings\n[^]*The log goes on.*\n/
+    await eventually('the advice is above the log', async () => advice.test(output), { timeoutMs: 120_000 })
     await followAdvice(host, output, 'backup/test.ts: stack rm')
     assert.deepEqual(await closed, [1, null], output)
     assert.match(output, /was not tested/)

@@ -133,7 +133,7 @@ describe('forks and rehearsals', function () {
     assert.match(await deploy(2, ['--rehearse', '--plan']), /would be rehearsed/)
     assert.match(
       await deploy(1, ['--rehearse']),
-      /The rehearsal failed: [^]*no such column\nStack shop was not changed/,
+      /The rehearsal failed: [^]*no such column\nStack \S+ is sealed.*\nStack shop was not changed/,
     )
     assert.deepEqual(await readState(), before)
     await assertState('shop', 'one', 'one,')

@@ -87,7 +87,7 @@ describe('x-failover: manual, in a stack of "stack deploy"', function () {
     await deployBlog()
     await joinSwarm(lab.host(3), manager)
     const stdout = await deploy({ 'x-failover': 'manual' }, '--plan')
-    assert.match(stdout, /"skep volume promote shop"[^]*restarts no task[^]*leaves out shop_cache/)
+    assert.match(stdout, /web: .* \(no restart\)\n[^]*"skep volume promote shop"[^]*leaves out shop_cache/)
     await deploy({ 'x-failover': 'manual' })
     await waitForCopies(volumes)
     assert.deepEqual(await listTasks(), before)
