@@ -80,7 +80,10 @@ describe('a deployment that fails on a real volume', function () {
     const breakPage = `cd /data; rm index.html; mkdir cgi-bin; ${script}; chmod +x cgi-bin/*`
     await host.skep('service', 'exec', 'shop_web', 'sh', '-c', breakPage)
     const report = await deploy(1, serving, helper('2'))
-    assert.match(report, /web does not answer at port 8000\/tcp \(status 500\)\.\nThis fault was there before/)
+    assert.match(
+      report,
+      /web does not answer at port 8000\/tcp \(status 500\)\.\nIts log is empty\.\nThis fault was there before/,
+    )
     assert.match(await readNewest(), /a deployment\n[^]*^Outcome: +failed: web does not answer/m)
     assert.equal((await host.http(`http://${host.ipv4}:8000/`)).status, 500)
   })

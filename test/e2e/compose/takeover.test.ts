@@ -126,7 +126,7 @@ volumes: {data: {}}
     assert.equal(code, 1, stderr)
     assert.match(
       stderr,
-      /exited with code 3\. It is not restarted\.\nThe stack was removed, and the project blog runs as before/,
+      /exited with code 3\. It is not restarted\.\nIts log is empty\.\nThe stack was removed, and the project blog runs as before/,
     )
     assert.equal(await listProject(), containers)
     await assertProjectIsBack()

@@ -56,10 +56,7 @@ describe('doctor --ports', function () {
       '* | 9100/tcp | container agent (host network) | everyone',
       '127.0.0.1 | 9323/tcp | skepd: metrics | this host',
     ])
-    assert.match(
-      await first.skep('doctor', '--ports'),
-      /^The addresses of h1 are 10\.77\.0\.1, fd77::1\.\nFirewalls are not/m,
-    )
+    assert.match(await first.skep('doctor', '--ports'), /^The addresses of h1 are 10\.77\.0\.1, fd77::1\.$/m)
     const { netns, ipv4: source } = lab.outside
     assert.deepEqual((await scanTcp({ netns, source, target: first.ipv4 }, allPorts)).open, [22, 2375, 8080, 9100])
   })
