@@ -75,7 +75,8 @@ export function findWrongSettings(
     const stored = listUses(present.find(({ Spec }) => Spec?.Name === spec.Name)?.Spec ?? {})
     return listUses(spec).flatMap((use) => {
       const { on, label, text, setting } = use
-      const reason = explainWrongValue(use)
+      // An empty value removes the setting.
+      const reason = text === '' ? undefined : explainWrongValue(use)
       if (reason === undefined || stored.some((one) => one.label === label && one.text === text)) return []
       const hasKey = setting.composeKey !== undefined && setting.composeKey in (file.services[name] ?? {})
       const labels = on === 'service' ? 'deploy.labels' : 'labels'
