@@ -62,6 +62,7 @@ describe('a key for S3 that lacks a right', function () {
       before(async function () {
         host = new CatalogHost(version === 'a current' ? backupToolOrSkip(this, 'restic') : undefined)
         await open('may-do-all').ensureRepository()
+        await open('may-do-all').useCheapKey()
       })
       after(() => host?.[Symbol.dispose]())
 
