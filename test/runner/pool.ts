@@ -58,12 +58,16 @@ export class Pool {
     await Promise.all(this.endings)
   }
 
-  /** One job that computes always runs, to use the CPU time that the others leave while they wait. */
+  /**
+   * One job that computes always runs, to use the CPU time that the others leave while they wait. Even such jobs wait for
+   * a fifth of their time, so one more than there are CPUs runs once no others are left.
+   */
   private takeNext(queue: Job[]): Job | undefined {
     const running = [...this.running.keys()]
     const computing = running.filter(computes).length
+    const computingMax = availableParallelism() + Number(computing === running.length && queue.every(computes))
     const hasRoomFor = (job: Job): boolean =>
-      computes(job) ? computing < availableParallelism() : !(emulates(job) && running.some(emulates))
+      computes(job) ? computing < computingMax : !(emulates(job) && running.some(emulates))
     const index = queue.findIndex(computing === 0 && queue.some(computes) ? computes : hasRoomFor)
     return index < 0 ? undefined : queue.splice(index, 1)[0]
   }
