@@ -43,7 +43,7 @@ export const benchLists: Bench = async (context) => {
           'status of one': () => host.trySkep('status', 'shop0'),
           'deploy --plan': () => host.skep('deploy', '--plan', '-f', file, 'shop0'),
           'deploy without a change': () => host.skep('deploy', '--yes', '-f', file, 'shop0'),
-          "the overview's sites": () => open(page, '/', `shop${count - 1}.localhost`),
+          "the overview's sites": () => open(page, '/', 'answers'),
           "a stack's page": () => open(page, '/stacks/shop0', 'shop0.localhost'),
           'the page of the nodes': () => open(page, '/nodes', host.name),
           'the timeline': () => open(page, '/timeline', 'shop'),
