@@ -182,6 +182,17 @@ describe('skep status', () => {
     ])
   })
 
+  it('shows the effects of each host whose problem is told once for several', () => {
+    const Findings = [1, 2].flatMap((Incident): StatusFinding[] => [
+      { Check: '', Level: 'problem', Message: 'The disk is full.', Hostname: `h${Incident}`, Incident },
+      { Check: '', Level: 'problem', Message: `db${Incident} is down.`, Incident, IsEffect: true },
+    ])
+    assert.match(
+      statusText(report([], { Findings }), view),
+      /^PROBLEM .*h1.*h2: The disk is full\.\n +Effect: db1 is down\.\n +Effect: db2 is down\.$/m,
+    )
+  })
+
   it("shows control characters as text, and keeps a remedy's command on one line", () => {
     const command = '"skep service logs a_service_with_a_long_name"'
     const Findings = [

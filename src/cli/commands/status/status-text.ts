@@ -95,16 +95,16 @@ interface ProblemRow {
 
 /** Effects follow their cause, in the rows that the causes leave. */
 function listProblems(problems: readonly StatusFinding[]): { shown: ProblemRow[]; hidden: number } {
-  const causes = mergeHosts(withoutEffects(problems))
-  const effects = new Map([...groupEffects(problems)].map(([{ Incident }, same]) => [Incident, mergeHosts(same)]))
-  const effectsOf = ({ Incident }: StatusFinding): StatusFinding[] => effects.get(Incident) ?? []
-  const all = [...causes, ...causes.flatMap(effectsOf)]
-  const kept = new Set(all.slice(0, shownMax.problem))
-  const rows = causes.flatMap((cause) => [
-    { finding: cause },
-    ...effectsOf(cause).map((finding) => ({ finding, cause })),
-  ])
-  return { shown: rows.filter(({ finding }) => kept.has(finding)), hidden: all.length - kept.size }
+  const effects = groupEffects(problems)
+  const rows = [...groupBy(withoutEffects(problems), ({ Message }) => Message).values()].flatMap((same) =>
+    mergeHosts(same).flatMap((cause): ProblemRow[] => [
+      { finding: cause },
+      ...mergeHosts(same.flatMap((one) => effects.get(one) ?? [])).map((finding) => ({ finding, cause })),
+    ]),
+  )
+  const causesFirst = rows.toSorted((a, b) => Number(a.cause !== undefined) - Number(b.cause !== undefined))
+  const kept = new Set(causesFirst.slice(0, shownMax.problem))
+  return { shown: rows.filter((row) => kept.has(row)), hidden: rows.length - kept.size }
 }
 
 function problemLines({ finding, cause }: ProblemRow, { columns, logs }: View): string[] {
