@@ -46,12 +46,18 @@ function filterLoss(scope: Scope, loss: HostLoss): HostLoss {
 }
 
 function filterUndo(scope: Scope, undo: UndoSummary): UndoSummary {
-  const kept = pick(undo, 'Snapshots', 'OutOfReach', 'OldestTime', 'NewestTime', 'EveryHours', 'Error', 'Lacks')
-  const { Obstacle: obstacle } = undo
-  return filterTexts(scope, {
-    ...filterMessages(scope, kept),
-    ...(obstacle && { Obstacle: scope.hideNames(obstacle) }),
-  })
+  const kept = pick(
+    undo,
+    'Snapshots',
+    'OutOfReach',
+    'OldestTime',
+    'NewestTime',
+    'EveryHours',
+    'Error',
+    'Obstacle',
+    'Lacks',
+  )
+  return filterTexts(scope, filterMessages(scope, kept))
 }
 
 function filterBackup(scope: Scope, summary: BackupSummary): BackupSummary {

@@ -24,7 +24,7 @@ export function filterTexts<T>(scope: Scope, json: T): T {
   return JSON.parse(JSON.stringify(json, clean)) as T
 }
 
-const messageKey = /^(err|error|message|reason|remedy|detail|output|alternatives|refusal|warning)$/i
+const messageKey = /^(err|error|message|reason|remedy|detail|output|alternatives|refusal|warning|obstacle)$/i
 /** These keys hold a failure, whose `Name` may be that of a service. */
 const failureKey = /^(Failure|UpdateFailure|Cause)$/
 
