@@ -95,7 +95,7 @@ function rollout(keyPath: string, config: Deploy['update_config']): ServiceSpec[
   }
 }
 
-/** What Compose takes for `restart`, and what YAML makes of a bare yes or no. */
+/** The values of `restart` that Compose accepts. YAML may turn an unquoted `yes` or `no` into `true` or `false`. */
 const restartForm = /^(?:|no|none|false|always|any|true|unless-stopped|on-failure)(?::\d+)?$/
 
 /** `deploy.restart_policy`, or `restart`. Without either, a migration runs once, as in Compose. See also `setRestartRule`. */

@@ -92,7 +92,7 @@ const countBytes = (text: string): number => encoder.encode(text).length
 /** Cuts the ends off the longest lines, so that one flood of text pushes out neither its own start nor another line. */
 function shortenLongest(lines: string[], bytesMax: number): string[] {
   if (countBytes(lines.join('\n')) <= bytesMax) return lines
-  // Of a progress bar that returns to the start of its line, only the last state counts.
+  // A progress bar overwrites its line many times. Keep only the last text, before any line is cut.
   const plain = lines.map(plainLine)
   const sizes = plain.map(countBytes).sort((a, b) => a - b)
   let leftBytes = bytesMax - lines.length
