@@ -73,6 +73,21 @@ describe('the catalog in a repository of restic', function () {
     assert.deepEqual((await host.open().list()).stacks, [])
   })
 
+  it('lists again without loading the snapshots that it has seen, and misses no change', async () => {
+    const list = async (): Promise<string[]> => (await host.open().list()).stacks.map(({ id }) => id)
+    const first = await saveStack(0)
+    await list()
+    host.saveData(host.writeTree({ file: 'x' }), { clusterId: 'two' })
+    assert.deepEqual(await list(), [first.id])
+    const second = await saveStack(1)
+    host.restic(['forget', host.listSnapshots('--tag', `skep-record=${first.id}`)[0]?.id ?? ''])
+    host.beforeRestic('case "$*" in snapshots*--host*) exit 1 ;; esac')
+    assert.deepEqual(await list(), [second.id])
+    host.beforeRestic('')
+    writeFileSync(join(host.place.repository, 'snapshots', 'a'.repeat(64)), '')
+    await assert.rejects(list(), /is damaged/)
+  })
+
   it('names a missing repository, a wrong password, and data that the repository lacks', async () => {
     await assert.rejects(host.open({ repository: join(host.folder, 'none') }).list(), /there is no repository at/)
     await assert.rejects(host.open({ credentials: 'RESTIC_PASSWORD=wrong' }).list(), {

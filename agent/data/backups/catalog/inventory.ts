@@ -5,7 +5,6 @@ import type { CatalogRecord } from '#model/backups/catalog-record.js'
 import { toIncrementId } from '#model/backups/increment-id.js'
 import type { ResticRepository } from '../repository.js'
 import { idsPerCommandMax, incrementTag, manifestTag } from '../snapshots.js'
-import { decodeSummary } from './record-format.js'
 
 /** Its value is the record's id. */
 export const recordTag = 'skep-record'
@@ -91,15 +90,21 @@ export async function findSnapshots(
 }
 
 function decodeSnapshot({ id, time, tags = [] }: ListedSnapshot): TaggedSnapshot {
-  return {
-    id,
-    timeMs: Date.parse(time),
-    tags: new Map(tags.map((tag) => `${tag}=`.split('=', 2) as [string, string])),
-    sourceNames: tags.flatMap((tag) => /^(?:volume|directory)=(.+)/.exec(tag)?.[1] ?? []),
+  const values = new Map<string, string>()
+  const sourceNames: string[] = []
+  for (const tag of tags) {
+    const [name = '', value = ''] = tag.split('=', 2)
+    values.set(name, value)
+    if ((name === 'volume' || name === 'directory') && tag.length > name.length + 1)
+      sourceNames.push(tag.slice(name.length + 1))
   }
+  return { id, timeMs: Date.parse(time), tags: values, sourceNames }
 }
 
-export function takeInventory(snapshots: readonly TaggedSnapshot[], key: Uint8Array): Inventory {
+export function takeInventory(
+  snapshots: readonly TaggedSnapshot[],
+  readSummary: (snapshot: TaggedSnapshot) => CatalogRecord | undefined,
+): Inventory {
   const inventory: Inventory = { records: [], unreadable: [], runs: listRuns(snapshots) }
   const earlierIds = new Map(snapshots.map((snapshot) => [partIdOf(snapshot), snapshot.tags.get(incrementTag)]))
   const addChains = (ids: readonly string[]): string[] => {
@@ -109,7 +114,7 @@ export function takeInventory(snapshots: readonly TaggedSnapshot[], key: Uint8Ar
     return [...all]
   }
   for (const snapshot of snapshots.filter(({ tags }) => tags.has(recordTag))) {
-    const record = decodeSummary(key, snapshot.tags)
+    const record = readSummary(snapshot)
     if (record && record.id === snapshot.tags.get(recordTag))
       inventory.records.push({ ...record, snapshotIds: addChains(record.snapshotIds), snapshotId: snapshot.id })
     else inventory.unreadable.push(snapshot)

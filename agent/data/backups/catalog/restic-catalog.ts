@@ -60,6 +60,7 @@ import { KnownParts } from './known-parts.js'
 import { PatchedFiles } from '../patched-files.js'
 import {
   decodeDescription,
+  decodeSummary,
   deriveRecordKey,
   descriptionBytesMax,
   encodeDescription,
@@ -68,6 +69,7 @@ import {
 } from './record-format.js'
 import { listErasedSnapshots, listRemovedParts, listRemovedRecords } from './removal-plan.js'
 import { tryRights } from './rights.js'
+import { SeenSnapshots } from './seen-snapshots.js'
 
 export type CatalogDeps = RepositoryDeps & CheckDeps
 
@@ -79,7 +81,8 @@ export function catalogOpener(deps: CatalogDeps): OpenCatalog {
   const writes = new KeyedSequencer()
   const descriptions = new RecentMap<string, Uint8Array>(reusedFilesMax)
   const knownParts = new RecentMap<string, KnownParts>(knownRepositoriesMax)
-  return (place, signal) => new ResticCatalog(deps, writes, descriptions, knownParts, place, signal)
+  const seen = new RecentMap<string, SeenSnapshots>(knownRepositoriesMax)
+  return (place, signal) => new ResticCatalog(deps, writes, descriptions, knownParts, seen, place, signal)
 }
 
 class ResticCatalog implements BackupCatalog {
@@ -97,6 +100,8 @@ class ResticCatalog implements BackupCatalog {
     private readonly descriptions: RecentMap<string, Uint8Array>,
     /** From the last listing, by `placeId`. */
     private readonly knownParts: RecentMap<string, KnownParts>,
+    /** By `placeId` and the hash of the key. They serve only lists: what deletes has restic read every snapshot. */
+    private readonly seen: RecentMap<string, SeenSnapshots>,
     private readonly place: BackupPlace,
     private readonly signal: AbortSignal,
   ) {
@@ -139,7 +144,11 @@ class ResticCatalog implements BackupCatalog {
   }
 
   async list(): Promise<CatalogListing> {
-    const inventory = await this.readInventory()
+    const seenId = `${this.placeId} ${digestOf(this.place.key)}`
+    const seen = this.seen.get(seenId) ?? new SeenSnapshots(this.deps.clock, this.place.clusterId, this.key)
+    const inventory = await seen.readInventory(await this.prepare())
+    this.seen.set(seenId, seen)
+    this.noteParts(inventory)
     const { records, unreadable, runs } = inventory
     const unrecorded = listUnrecordedData(inventory)
     const parts = listWholeParts(runs)
@@ -352,7 +361,8 @@ class ResticCatalog implements BackupCatalog {
   }
 
   private async readInventory(): Promise<Inventory> {
-    const inventory = takeInventory(await listSnapshots(await this.prepare(), this.place.clusterId), this.key)
+    const snapshots = await listSnapshots(await this.prepare(), this.place.clusterId)
+    const inventory = takeInventory(snapshots, ({ tags }) => decodeSummary(this.key, tags))
     this.noteParts(inventory)
     return inventory
   }
