@@ -1,12 +1,11 @@
 import { X509Certificate } from 'node:crypto'
-import { hostname } from 'node:os'
+import { hostname, networkInterfaces } from 'node:os'
 import type { ServiceRoute } from '#manager/http/status.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { wildcardOf } from '#model/http/http-certificate.js'
 import { namesOf } from '#model/http/http-route.js'
 import { fallbackCertificateName } from '#model/http/http-secret-rows.js'
 import { nodeName } from '#model/node.js'
-import { isAddressOfThisHost } from './route-probes.js'
 
 export interface AddressOwner {
   nodeName: string
@@ -20,8 +19,12 @@ export function addressOwnersIn(tx: ReadTx): (address: string) => AddressOwner |
   for (const node of tx.list('node'))
     for (const address of [node.status.address, node.description?.dataPathAddress])
       if (address) owners.set(address, { nodeName: nodeName(node), title: `node ${nodeName(node)}` })
-  return (address) =>
-    owners.get(address) ?? (isAddressOfThisHost(address) ? { nodeName: hostname(), title: 'this host' } : undefined)
+  // Reading them lists every container's link.
+  let own: string[] | undefined
+  const listOwn = (): string[] =>
+    (own ??= Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address)))
+  const isOwn = (address: string): boolean => address.startsWith('127.') || listOwn().includes(address)
+  return (address) => owners.get(address) ?? (isOwn(address) ? { nodeName: hostname(), title: 'this host' } : undefined)
 }
 
 /** Whether a server's certificate is the one that the store has for the name. */

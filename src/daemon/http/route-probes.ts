@@ -2,7 +2,6 @@ import type { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { request, type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
 import { connect } from 'node:net'
-import { networkInterfaces } from 'node:os'
 import { connect as connectTls } from 'node:tls'
 import { unlessAborted } from '#base/abort.js'
 import { TimeLimit, type Clock } from '#base/clock.js'
@@ -28,11 +27,6 @@ export type Probed<T> = { value: T } | ProbeFailure
 
 const timeoutMs = 3_000
 const bodyBytesMax = 1_024
-
-export function isAddressOfThisHost(address: string): boolean {
-  const own = Object.values(networkInterfaces()).flatMap((list) => list ?? [])
-  return address.startsWith('127.') || own.some((one) => one.address === address)
-}
 
 /** Browsers and curl send `*.localhost` to loopback without asking a name server (RFC 6761, section 6.3). */
 export function resolveName(deps: ProbeDeps, name: string, signal: AbortSignal): Promise<Probed<string[]>> {

@@ -1,5 +1,5 @@
-import { delay, rfc3339, type Clock } from '#base/clock.js'
-import { messageOf } from '#base/errors.js'
+import { delay, rfc3339, withTimeout, type Clock } from '#base/clock.js'
+import { messageOf, unavailable } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import { Semaphore } from '#base/semaphore.js'
 import { followedSitesQuietMaxMs, type FollowedSite, type FollowedSites } from '#model/monitoring/followed-sites.js'
@@ -18,6 +18,9 @@ const everyMsPerService = 50
 /** The tasks of a rollout change many times a second. */
 const afterChangeMs = 1_000
 const askedAtOnce = 32
+/** A burst would make every site of a small host slow. So only a few begin at once, and a slow one lets the next begin. */
+const begunAtOnce = 4
+const beginningMs = 100
 
 export interface FollowDeps {
   clock: Clock
@@ -59,6 +62,7 @@ class SiteFollower {
   readonly changed = new Set<string>()
   private groups = new Map<string, Group>()
   private readonly turns = new Semaphore(askedAtOnce)
+  private readonly beginnings = new Semaphore(begunAtOnce)
   private listedAtMs = -Infinity
   private hasNews = false
 
@@ -77,7 +81,12 @@ class SiteFollower {
     if (!isListOld && !this.groups.values().some(isDue)) return
     this.listGroups()
     this.listedAtMs = nowMs
-    for (const group of this.groups.values()) if (isDue(group)) void this.check(group, nowMs)
+    // Pages show the first names first.
+    const nameOf = ({ checks: [first] }: Group): string => first?.site.Service ?? ''
+    const due = [...this.groups.values().filter(isDue)].sort((a, b) =>
+      nameOf(a).localeCompare(nameOf(b), 'en', { numeric: true }),
+    )
+    for (const group of due) void this.check(group, nowMs)
   }
 
   /** Whether the list of sites has changed since the last call. */
@@ -125,12 +134,22 @@ class SiteFollower {
       return this.deps.judge(await Promise.all(checks.map(async (one) => ({ ...one, verdict: await one.run() }))))
     }
     const sites = await this.turns
-      .run(ask, this.signal)
+      .run(() => this.begin(ask), this.signal)
       .catch((thrown: unknown) => checks.map(({ site }) => ({ ...site, ...unchecked(messageOf(thrown)) })))
     const CheckedAt = rfc3339(clock.nowMs())
     const durationMs = clock.monotonicMs() - (group.asking?.sinceMs ?? startedAtMs)
     group.last = { sites: sites.map((site) => ({ ...site, CheckedAt })), durationMs }
     Object.assign(group, { asking: undefined, isRunning: false })
     this.hasNews = true
+  }
+
+  private begin(ask: () => Promise<Site[]>): Promise<Site[]> {
+    return new Promise((resolve, reject) => {
+      const start = (): Promise<void> =>
+        withTimeout(this.deps.clock, beginningMs, ask().then(resolve, reject), () => unavailable('slow')).catch(
+          () => undefined,
+        )
+      this.beginnings.run(start, this.signal).catch(reject)
+    })
   }
 }

@@ -1,7 +1,8 @@
 import { invalid } from '#base/errors.js'
+import { RecentMap } from '#base/recent-map.js'
 import type { TemplateFunction } from '#base/template/functions.js'
 import { TemplateError } from '#base/template/parse.js'
-import { compileTemplate } from '#base/template/template.js'
+import { compileTemplate, type Template } from '#base/template/template.js'
 import { oneOffServiceId } from '../jobs/one-off.js'
 import type { TaskTemplateValues } from './task-template.js'
 import { taskName, type Task } from '../task.js'
@@ -40,11 +41,21 @@ export function fillIn(
 ): string {
   if (!text.includes('{{')) return text
   try {
-    return compileTemplate(text, { strictFields: true, ...(functions && { functions }) })(values)
+    return (functions ? compileTemplate(text, { strictFields: true, functions }) : compileOnce(text))(values)
   } catch (thrown) {
     if (!(thrown instanceof TemplateError)) throw thrown
     throw invalid(`invalid template ${JSON.stringify(shorten(text))}: ${thrown.message}`, thrown)
   }
+}
+
+/** The names of volumes are filled in several times for each service in each round of the problems. */
+const compiled = new RecentMap<string, Template>(1_000)
+const compiledCharsMax = 500
+
+function compileOnce(text: string): Template {
+  const template = compiled.get(text) ?? compileTemplate(text, { strictFields: true })
+  if (text.length <= compiledCharsMax) compiled.set(text, template)
+  return template
 }
 
 const shownChars = 200

@@ -101,6 +101,17 @@ describe('following the sites', () => {
     )
   })
 
+  it('begins with the first names, a few at a time, and does not wait for those that hang', async () => {
+    const all = Array.from({ length: 20 }, (_, at) => add(`stack${19 - at}`, 10_000)).reverse()
+    await start()
+    assert.deepEqual(
+      all.map(({ asked }) => asked),
+      all.map((_, at) => Number(at < 12)),
+    )
+    await clock.advance(250)
+    assert.ok(all.every(({ asked }) => asked === 1))
+  })
+
   it('checks at most 20 services a second in a large swarm', async () => {
     const all = Array.from({ length: 200 }, (_, at) => add(`stack${at}`, 0))
     await start()

@@ -2,7 +2,8 @@ import { useState } from 'preact/hooks'
 import { isPassingCause } from '#model/monitoring/host-loss.js'
 import type { StatusReport } from '#model/monitoring/status-report.js'
 import { useCall, type CallState } from '../live/hooks.js'
-import { operationsVersion } from '../stacks/live-operations.js'
+import { host } from '../live/state.js'
+import { isLoading, operationsVersion } from '../stacks/live-operations.js'
 
 /** Each round asks the nodes for their copies. */
 const settledEveryMs = 30_000
@@ -16,7 +17,8 @@ export function useStatus(stack?: string, isNeedless = false): CallState<StatusR
     everyMs,
     afterChangeMs,
     version: operationsVersion.value,
-    skip: isNeedless,
+    // The first operations change the version, which would repeat the call.
+    skip: isNeedless || (host.value?.isManager === true && isLoading.value),
   })
   setEveryMs(state.value?.Stacks.some(isUnsettled) ? unsettledEveryMs : settledEveryMs)
   return state
