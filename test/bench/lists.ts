@@ -78,9 +78,13 @@ async function measure(
   return figures
 }
 
+/** Playwright's own waits look only twice a second, so the page looks at each frame. */
 async function open(page: Page, path: string, text: string): Promise<void> {
   await page.goto(path)
-  await page.getByRole('main').getByText(text).first().waitFor()
+  await page.evaluate(`new Promise(function look(resolve) {
+    if (document.querySelector('main')?.textContent.includes(${JSON.stringify(text)})) resolve()
+    else requestAnimationFrame(() => look(resolve))
+  })`)
 }
 
 /** The site begins to answer 500, and no task changes. */
