@@ -133,6 +133,11 @@ async function addMoments(host: LabHost, stack: string): Promise<void> {
     write({ ...snapshots[at], tags: [`${recordTag}=${id}`, ...summary] })
     write({ ...data, tags: data?.tags.map((tag) => (tag.startsWith('run=') ? `run=${id}` : tag)) })
   }
+  // restic keeps each snapshot that it writes in its cache.
+  execFileSync('restic', ['--cache-dir', join(host.dataRoot, 'backup-cache'), '--no-lock', 'snapshots'], {
+    env,
+    stdio: 'ignore',
+  })
 }
 
 function figureOf(subject: string, figure: string, ms: number): Figure {
