@@ -129,6 +129,7 @@ fi
 if [ $with_long = 1 ]; then
   need libnss3-tools certutil
   need sudo sudo
+  need mmdebstrap mmdebstrap
   need keepalived /usr/sbin/keepalived
   need unbound /usr/sbin/unbound
   need mariadb-server-core /usr/sbin/mariadbd

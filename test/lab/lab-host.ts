@@ -278,6 +278,13 @@ export class LabHost {
     this.deps.underlay.setPort(this.n, true)
   }
 
+  /** Gives the host a new network namespace, as a boot does. */
+  resetNetwork(): void {
+    const { underlay, uplink } = this.deps
+    underlay.unplug(this.n, this.netns)
+    underlay.plug(this.n, this.netns, uplink)
+  }
+
   private withDefaults({ input = '', env, timeoutMs = stretchByLoad(60_000) }: ProgramOptions): RunOptions {
     return { netns: this.netns, input, env: { ...environment(this.folder), ...env }, timeoutMs }
   }

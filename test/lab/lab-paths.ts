@@ -115,11 +115,15 @@ export async function killAll(folder: string, cgroupName: string): Promise<void>
 export async function removeAll(folder: string, cgroupName: string): Promise<void> {
   for (const path of netnsFilesOf(folder)) deleteNetns(path)
   for (const path of mountsOf(folder)) spawnSync('umount', ['-l', path])
-  await eventually('the cgroups of the lab are empty', () => {
-    for (const path of cgroupsOf(cgroupName)) for (const one of [...cgroupsBelow(path), path]) removeCgroup(one)
-    return cgroupsOf(cgroupName).length === 0
-  })
+  await removeCgroups(cgroupName)
   rmSync(folder, { recursive: true, force: true })
+}
+
+export async function removeCgroups(name: string): Promise<void> {
+  await eventually('the cgroups of the lab are empty', () => {
+    for (const path of cgroupsOf(name)) for (const one of [...cgroupsBelow(path), path]) removeCgroup(one)
+    return cgroupsOf(name).length === 0
+  })
 }
 
 export function signal(pid: number, name: NodeJS.Signals): void {

@@ -21,6 +21,7 @@ import {
 import { eventually } from '../support/eventually.js'
 import { mountDisk, type LabDisk } from './lab-disk.js'
 import { builtDaemon, compileDaemon, LabHost } from './lab-host.js'
+import { removeLoopDevices } from './rented/loop-device.js'
 import { Underlay, type Uplink } from './underlay.js'
 import { Vpn } from './vpn.js'
 
@@ -192,6 +193,7 @@ export class Lab implements AsyncDisposable {
     const folder = join(labsFolder(), name)
     await killAll(folder, name)
     Vpn.removeSockets(name)
+    await removeLoopDevices(folder)
     await removeAll(folder, name)
   }
 

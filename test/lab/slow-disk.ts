@@ -28,8 +28,27 @@ export function limitDisk(
   bytesPerSecond: number,
   directions: readonly Direction[],
 ): Disposable {
-  const { version, folder } = locate(cgroup)
   const device = execFileSync('mountpoint', ['-d', mountPoint], { encoding: 'utf8' }).trim()
+  return limitDevice(cgroup, device, bytesPerSecond, directions)
+}
+
+/**
+ * Limits all that a cgroup reads and writes on a device of its own, such as `7:1000`. With version 1, the kernel writes
+ * the page cache out in the name of the top group, where the limit stays until the device is removed.
+ */
+export function limitOwnDevice(cgroup: string, device: string, bytesPerSecond: number): Disposable {
+  const { version, folder } = locate('/')
+  if (version === 1) writeFileSync(join(folder, 'blkio.throttle.write_bps_device'), `${device} ${bytesPerSecond}`)
+  return limitDevice(cgroup, device, bytesPerSecond, ['read', 'write'])
+}
+
+function limitDevice(
+  cgroup: string,
+  device: string,
+  bytesPerSecond: number,
+  directions: readonly Direction[],
+): Disposable {
+  const { version, folder } = locate(cgroup)
   if (version === 2) {
     enableController(cgroup, 'io')
     const setLimit = (limit: number | 'max'): void => {

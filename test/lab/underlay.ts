@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { LinkBatch, Links } from '#engine/kernel/link.js'
-import { createNetns, inNetns, Netns } from '#engine/kernel/netns.js'
+import { createNetns, deleteNetns, inNetns, Netns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import { writeSysctlIfPresent } from '#engine/kernel/sysctl.js'
 
@@ -76,6 +76,13 @@ export class Underlay {
         .addAddress({ index, address: ipv4Of(n), prefixLength: 24 })
         .setRoute({ family: 4, destination: '0.0.0.0/0', gateway: ipv4Of(gateway), index })
     links.apply(batch)
+  }
+
+  /** Removes the namespace of a host that has no router. */
+  unplug(n: number, netns: string): void {
+    using ports = inNetns(this.path, () => Links.open())
+    ports.apply(new LinkBatch().deleteLink(indexOf(ports, portOf(n))))
+    deleteNetns(netns)
   }
 
   /** The router of a host behind NAT: its namespace, and its address on the host's side. */
