@@ -8,9 +8,10 @@ import { conflict, internal, invalid, notFound, StatusError, unavailable } from 
 import { explainStrayText, parseCredentials, parseRepository } from '#model/data/backup-repository.js'
 import { repositoryError } from '#model/data/repository-faults.js'
 import type { BackupCall } from '#model/data/volume-backup.js'
+import { claimFolder, createAlone } from './creation-claim.js'
 import { DeadLocks, lockWatchMs } from './dead-locks.js'
+import { openRepositoryFolder } from './files/repository-files.js'
 import type { KeyFile } from './keys/key-file.js'
-import { uploadKey } from './keys/upload-key.js'
 import type { LockOwners } from './lock-owners.js'
 import { refusalPattern, undeletablePattern } from './refusals.js'
 import {
@@ -109,16 +110,29 @@ export class ResticRepository {
       throw notFound(`there is no repository at ${this.name}: check its name, and that its disk is mounted`)
   }
 
-  /** Creates a repository that does not exist. `isForced` does so even on what seems to be the wrong disk. */
+  /** Creates a repository that did not exist, unless another host is quicker. `isForced` does so even on what seems to be the wrong disk. */
   async create(isForced: boolean, remedy = forceRemedy): Promise<void> {
     // The repository would have another password than the one that its owner has noted.
     if (this.strayText !== undefined) throw invalid(`the repository ${this.name} was not created: ${this.strayText}`)
-    if (this.access.repository.kind === 'directory') await checkNewFolder(this.name, isForced, remedy)
-    await this.run('create the repository', ['init'])
+    const checkPlace = async (): Promise<void> =>
+      this.isOnServer ? undefined : checkNewFolder(this.name, isForced, remedy)
+    // With a claim, the files may be those that another host is writing.
+    if (!existsSync(join(this.name, claimFolder))) await checkPlace()
+    const creation = {
+      claims: openRepositoryFolder(this.deps, this.access, claimFolder),
+      clock: this.deps.clock,
+      signal: this.call.signal,
+      onWait: () => this.call.onProgress?.({ phase: 'opening', waitsFor: 'another host that creates the repository' }),
+    }
+    await createAlone(creation, async (signal) => {
+      if (await this.exists(signal)) return
+      await checkPlace()
+      await this.run('create the repository', ['init'], { signal })
+    })
   }
 
   addKeyFile(key: KeyFile): Promise<void> {
-    return uploadKey(this.deps, this.access, key, this.call.signal)
+    return openRepositoryFolder(this.deps, this.access, 'keys').put(key.id, key.content, this.call.signal)
   }
 
   /** Throws unless restic succeeds. `goal` completes "cannot ...". */
@@ -272,7 +286,7 @@ function isLockedOut({ code, messages }: ResticEnd): boolean {
 
 async function checkNewFolder(path: string, isForced: boolean, remedy: string): Promise<void> {
   const entries = existsSync(path) ? await readdir(path) : []
-  if (entries.some((name) => name !== 'lost+found'))
+  if (entries.some((name) => name !== 'lost+found' && name !== claimFolder))
     throw conflict(`${path} has files, but is no repository or has lost its file "config": use an empty directory`)
   if (isForced) return
   if (!existsSync(dirname(path))) throw notFound(`there is no directory ${dirname(path)}: ${remedy}`)

@@ -274,6 +274,52 @@ for (const version of ["the machine's", 'a current'])
     // The rest is about skep's own decisions, and calls restic only in ways that the tests above do too.
     if (version === 'a current') return
 
+    const places: Record<string, (test: Mocha.Context, stack: DisposableStack) => Promise<Partial<BackupCall>>> = {
+      'a directory': async () => ({ repository: join(root, 'new/db') }),
+      async 'a bucket'(test) {
+        const port = await serve(backupToolOrSkip(test, 'rclone'), s3ServerArguments(root, '127.0.0.1:0'))
+        rmSync(join(root, 'new'), { recursive: true })
+        return { repository: `s3:http://127.0.0.1:${port}/new/db`, credentials: s3Credentials }
+      },
+      async 'an SFTP server'(test, stack) {
+        const server = stack.use(await startSshServer(backupToolOrSkip(test, 'sshd'), root))
+        return {
+          repository: `sftp://nobody@127.0.0.1:${server.port}/${root}/new/db`,
+          credentials: `${call.credentials}\n${server.credentialsFor('client', 'server')}`,
+        }
+      },
+    }
+    for (const [place, prepare] of Object.entries(places))
+      it(`creates one repository in ${place} for two hosts that begin at once`, async function () {
+        using stack = new DisposableStack()
+        mkdirSync(join(root, 'new'))
+        call = { ...call, ...(await prepare(this, stack)) }
+        const other = await startHost('two', 'theirs')
+        await other.write('data', 'other data')
+        wrapRestic(`[ "$1" != init ] && [ "$3" != init ] || echo >>${root}/inits`)
+        const made = await Promise.allSettled([host, other].map(({ backups }) => backups.backUp(call)))
+        assert.equal(readFileSync(join(root, 'inits'), 'utf8'), '\n')
+        assert.deepEqual(made.map(({ status }) => status), ['fulfilled', 'fulfilled'])
+        assert.equal((await host.backups.list(call)).length, 2)
+        assert.equal(shell('find new -name "creating-*"', root), '')
+      })
+
+    it('waits for the claim of a host that has died while it created the repository, and then creates it', async () => {
+      const repository = join(root, 'new')
+      shell('mkdir -p new/locks; touch new/locks/creating-0123456789abcdef', root)
+      const clock = new ManualClock()
+      await host.start(clock)
+      let waits = 0
+      const onProgress: BackupCall['onProgress'] = ({ waitsFor }) => {
+        if (!waitsFor?.includes('another host')) return
+        assert.deepEqual(readdirSync(repository), ['locks'])
+        waits++
+        setImmediate(() => void clock.advance(4 * 60_000))
+      }
+      await host.backups.backUp({ ...call, repository, onProgress })
+      assert.deepEqual([waits, readdirSync(join(repository, 'locks'))], [2, []])
+    })
+
     it('replaces all volumes or none if the daemon dies during a restore', async () => {
       await host.backups.backUp(call)
       const outcomes = new Set<string>()

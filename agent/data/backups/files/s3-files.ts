@@ -6,9 +6,12 @@ import { readBody, Transport } from '#registry/transport.js'
 import { TrustStore } from '#registry/trust-store.js'
 import { version } from '#sys/version.js'
 import type { ResticAccess, ResticDeps } from '../restic.js'
+import type { FolderFiles } from './folder-files.js'
+
+type Method = 'GET' | 'PUT' | 'DELETE'
 
 interface S3Request {
-  method: 'GET' | 'PUT'
+  method: Method
   url: URL
   region: string
   body?: Buffer
@@ -17,32 +20,66 @@ interface S3Request {
 const defaultRegion = 'us-east-1'
 const answerBytesMax = 64 * 1024
 
-/** Writes a small file into a repository on S3. It finds the bucket and its region as restic does. */
-export async function putS3Object(
+interface S3Answer {
+  status: number
+  text: string
+}
+
+/** It finds the bucket and its region as restic does. */
+export function openS3Folder(deps: ResticDeps, access: ResticAccess, folder: string): FolderFiles {
+  const { endpoint, bucket, prefix } = splitAddress(access.repository.text)
+  const folderPath = posix.join('/', prefix, folder, '/')
+  let knownRegion = access.credentials.AWS_DEFAULT_REGION
+  const findRegion = async (signal: AbortSignal): Promise<string> => {
+    const url = new URL(`/${bucket}/?location=`, endpoint)
+    knownRegion ||= readRegion((await send(deps, access, { method: 'GET', url, region: defaultRegion }, signal)).text)
+    return knownRegion
+  }
+  const ask = async (method: Method, path: string, signal: AbortSignal, body?: Buffer): Promise<S3Answer> => {
+    const [url, region] = [new URL(`/${bucket}${path}`, endpoint), await findRegion(signal)]
+    // Amazon's general endpoint only redirects to that of the region.
+    if (url.host === 's3.amazonaws.com' && region !== defaultRegion) url.host = `s3.${region}.amazonaws.com`
+    return send(deps, access, { method, url, region, ...(body && { body }) }, signal)
+  }
+  const demand = async (...request: Parameters<typeof ask>): Promise<string> => {
+    const { status, text } = await ask(...request)
+    if (status >= 300)
+      throw unavailable(`${new URL(endpoint).host} answers ${status} ${/<Code>(\w{1,64})</.exec(text)?.[1] ?? ''}`.trim())
+    return text
+  }
+  const listing = `/?list-type=2&prefix=${encodePath(folderPath.slice(1)).replaceAll('/', '%2F')}`
+  return {
+    async create(signal) {
+      if ((await ask('GET', listing, signal)).status !== 404) return
+      const region = await findRegion(signal)
+      const place = `<CreateBucketConfiguration><LocationConstraint>${region}</LocationConstraint></CreateBucketConfiguration>`
+      // Another host may have been quicker.
+      await ask('PUT', '/', signal, Buffer.from(region === defaultRegion ? '' : place))
+    },
+    async put(name, content, signal) {
+      await demand('PUT', encodePath(folderPath + name), signal, content)
+    },
+    async list(signal) {
+      const keys = (await demand('GET', listing, signal)).matchAll(/<Key>([^<]*)<\/Key>/g)
+      return [...keys].map(([, key = '']) => posix.basename(key))
+    },
+    async remove(name, signal) {
+      await demand('DELETE', encodePath(folderPath + name), signal)
+    },
+  }
+}
+
+async function send(
   { proxies, clock }: ResticDeps,
-  { repository, credentials }: ResticAccess,
-  { path, content }: { path: string; content: Buffer },
+  { credentials }: ResticAccess,
+  request: S3Request,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<S3Answer> {
   using transport = new Transport({ userAgent: `skep/${version}`, ...(proxies && { proxies }) })
   const trust = await new TrustStore([]).of([], false)
-  const send = async (request: S3Request): Promise<{ status: number; text: string }> => {
-    const headers = signRequest(request, credentials, clock.nowMs())
-    const answer = await transport.send({ ...request, headers, trust, signal })
-    return { status: answer.status, text: (await readBody(answer, answerBytesMax)).toString() }
-  }
-  const { endpoint, bucket, prefix } = splitAddress(repository.text)
-  const region =
-    credentials.AWS_DEFAULT_REGION ||
-    readRegion(
-      (await send({ method: 'GET', url: new URL(`/${bucket}/?location=`, endpoint), region: defaultRegion })).text,
-    )
-  const url = new URL(`/${bucket}${encodePath(posix.join('/', prefix, path))}`, endpoint)
-  // Amazon's general endpoint only redirects to that of the region.
-  if (url.host === 's3.amazonaws.com' && region !== defaultRegion) url.host = `s3.${region}.amazonaws.com`
-  const { status, text } = await send({ method: 'PUT', url, region, body: content })
-  if (status !== 200)
-    throw unavailable(`${url.host} answers ${status} ${/<Code>(\w{1,64})</.exec(text)?.[1] ?? ''}`.trim())
+  const headers = signRequest(request, credentials, clock.nowMs())
+  const answer = await transport.send({ ...request, headers, trust, signal })
+  return { status: answer.status, text: (await readBody(answer, answerBytesMax)).toString() }
 }
 
 /** Only the form with a scheme is a URL, with percent escapes. */
