@@ -188,6 +188,39 @@ describe('a one-off command', () => {
       assert.ok(runningDb().some(({ nodeId }) => nodeId === taskOf(oneOff).nodeId))
     })
 
+  describe('that shares the volumes of a database server', () => {
+    const create = (flags = ''): Promise<void> =>
+      skep(
+        `service create -d --no-resolve-image --name db --mount src=data,dst=/var/lib/postgresql/data --mount src=dumps,dst=/dumps ${flags} postgres:17`,
+      )
+    const listWritable = (oneOff: OneOff): string[] =>
+      (taskOf(oneOff).spec.container?.mounts ?? []).flatMap(({ source, readOnly }) => (readOnly ? [] : source)).sort()
+
+    it('can only read its files while it runs, on its node', async () => {
+      await create()
+      const oneOff = await start(true)
+      assert.deepEqual([mountsOf(oneOff).sort(), listWritable(oneOff)], [['volume ro', 'volume rw'], ['dumps']])
+      assert.equal(taskOf(oneOff).nodeId, runningDb()[0]?.nodeId)
+      assert.match(oneOff.warnings.join(), /postgresql\/data is read-only, because a running database/)
+    })
+
+    it('can only read them from another service too', async () => {
+      await create()
+      await skep('service create -d --no-resolve-image --name tool --replicas 0 --mount src=data,dst=/old tool:1')
+      const request = { ref: 'tool', command: ['upgrade'], tty: false, openStdin: false, sharesVolumes: true }
+      const oneOff = await daemon.control.createOneOff(request)
+      await daemon.manager.quiet()
+      assert.deepEqual([mountsOf(oneOff), taskOf(oneOff).nodeId], [['volume ro'], runningDb()[0]?.nodeId])
+    })
+
+    for (const flags of ['--replicas 0', '--label skep.shares-volumes=true'])
+      it(`writes them with ${flags}`, async () => {
+        await create(flags)
+        const oneOff = await start(true)
+        assert.deepEqual([listWritable(oneOff), oneOff.warnings], [['data', 'dumps'], []])
+      })
+  })
+
   it('gets the volume of a stopped service, which waits until the command has ended', async () => {
     await createDb('', '{{.Service.Name}}-{{.Service.ID}}-{{.Task.Slot}}')
     const [first] = runningDb() as [Task]
