@@ -1,57 +1,82 @@
-import { createHash } from 'node:crypto'
 import type { Clock } from '#base/clock.js'
-import type { Bucket } from '#base/key-value.js'
-import { birthMsOf, type VolumeFiles } from '#engine/volume/volume-files.js'
+import { birthMsOf, type FolderState, type VolumeFiles } from '#engine/volume/volume-files.js'
 import type { VolumeUser } from '#model/data/local-volumes.js'
 import { isSystemPath, writtenDataOf } from '#model/data/task-data.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { Failure } from '#model/monitoring/failure.js'
+import type { UsedDirectories } from './used-directories.js'
 
 interface BoundDirectoryGuardDeps {
-  files: Pick<VolumeFiles, 'inspectFolder'> & { isOnOwnDisk(path: string): Promise<boolean> }
+  files: Pick<VolumeFiles, 'inspectFolder'> & {
+    isOnOwnDisk(path: string): Promise<boolean>
+    findDisk(path: string): Promise<{ mountPoint: string } | undefined>
+  }
+  isMounted(mountPoint: string): boolean
   /** The directory behind a volume with `o=bind`. */
   boundPathOf(volume: string): string | undefined
-  /** By its path, the directory that tasks have last got, and when the first of them did. */
-  used: Bucket<{ id: string; sinceMs: number }>
+  used: UsedDirectories
   clock: Pick<Clock, 'nowMs'>
 }
 
 /**
- * Keeps tasks from starting on the empty directory that a disk or share covers while it is mounted. That one is older than
- * the first use of the data. An empty directory that was made later is somebody's fresh start.
+ * Keeps tasks from starting without the disk or share of their directory, whatever is at its path meanwhile. On the same
+ * disk, another directory is somebody's copy or fresh start, unless it is empty and older than the first use of the data.
  */
 export class BoundDirectoryGuard {
   constructor(private readonly deps: BoundDirectoryGuardDeps) {}
 
   /** Why the task has to wait, with the remedy. Undefined if it may start. */
-  async findObstacle(task: VolumeUser): Promise<Failure | undefined> {
+  async findObstacle(task: VolumeUser, nodeName: string): Promise<Failure | undefined> {
     if (volumePolicyOf(task.serviceAnnotations) === 'fresh') return undefined
     for (const { kind, source } of writtenDataOf(task)) {
       const path = kind === 'path' || kind === 'directory' || kind === 'remote' ? this.pathOf(source) : undefined
-      if (path !== undefined && !isSystemPath(path) && (await this.isUncovered(path)))
+      if (path === undefined || isSystemPath(path)) continue
+      const folder = await this.inspect(path)
+      const cause = await this.explainLoss(path, folder)
+      if (cause !== undefined)
         return {
           kind: 'obstacle',
-          detail: `its directory ${path} has vanished, and an empty one is in its place`,
-          remedy: 'Mount its disk. To go on without the data, remove the empty directory and create it again',
+          detail: `its directory ${path} has vanished, ${cause}`,
+          remedy: `Mount its disk. To go on without that data, run "skep volume confirm ${nodeName}:${source}"`,
         }
+      if (folder) await this.noteUse(path, folder)
     }
     return undefined
+  }
+
+  /** Accepts what is at the path now. Returns whether tasks had to wait for it. */
+  async confirm(source: string): Promise<boolean> {
+    const path = this.pathOf(source)
+    if (path === undefined || (await this.explainLoss(path, await this.inspect(path))) === undefined) return false
+    await this.deps.used.forget(path)
+    return true
   }
 
   private pathOf(source: string): string | undefined {
     return source.startsWith('/') ? source : this.deps.boundPathOf(source)
   }
 
-  private async isUncovered(path: string): Promise<boolean> {
-    const { files, used, clock } = this.deps
-    // The container's start reports a path that cannot be read.
-    const folder = await files.inspectFolder(path).catch(() => undefined)
-    const key = createHash('sha256').update(path).digest('hex')
-    const known = used.get(key)
-    if (!folder || folder.id === known?.id) return false
+  /** The container's start reports a path that cannot be read. */
+  private inspect(path: string): Promise<FolderState | undefined> {
+    return this.deps.files.inspectFolder(path).catch(() => undefined)
+  }
+
+  private async explainLoss(path: string, folder: FolderState | undefined): Promise<string | undefined> {
+    const { files, used, isMounted } = this.deps
+    const known = used.get(path)
+    if (!known || folder?.id === known.id) return undefined
+    const { mountPoint = '/' } = known
+    if (mountPoint !== '/' && !isMounted(mountPoint)) return `because ${mountPoint} is not mounted`
     // A share may give the same directory another id each time that it is mounted.
-    if (known && folder.isEmpty && birthMsOf(folder) < known.sinceMs && (await files.isOnOwnDisk(path))) return true
-    await used.put(key, { id: folder.id, sinceMs: clock.nowMs() })
-    return false
+    const isUncovered = folder?.isEmpty && birthMsOf(folder) < known.sinceMs && (await files.isOnOwnDisk(path))
+    return isUncovered ? 'and an empty one is in its place' : undefined
+  }
+
+  private async noteUse(path: string, { id }: FolderState): Promise<void> {
+    const { files, used, clock } = this.deps
+    const known = used.get(path)
+    const { mountPoint = known?.mountPoint } = (await files.findDisk(path).catch(() => undefined)) ?? {}
+    if (id === known?.id && mountPoint === known.mountPoint) return
+    await used.put(path, { id, sinceMs: id === known?.id ? known.sinceMs : clock.nowMs(), mountPoint })
   }
 }

@@ -16,7 +16,7 @@ export interface LocalDataDeps {
   /** Why the task would lack the data of a local volume on this node. Undefined if nothing says so. */
   volumeProblem?: (task: Task) => string | undefined
   /** Why the task has to wait for a local volume. Undefined if it may start. */
-  volumeObstacle?: (task: Task) => Promise<Failure | undefined>
+  volumeObstacle?: (task: Task, nodeName: string) => Promise<Failure | undefined>
   /** The path that this node gives the task for the source of a bind mount. */
   bindSource?: (task: Task, source: string) => string
   /** The volumes that the task gets in place of empty anonymous ones, because it comes from another engine. */
@@ -54,7 +54,8 @@ export class LocalData {
   /** Also readies the task's default volumes. Throws `TemporaryError` while the task has to wait for a volume. */
   async checkBeforeStart(task: Task): Promise<void> {
     await this.deps.defaultVolumes?.adopt(task)
-    const obstacle = await this.deps.volumeObstacle?.(withNodeVolumeNames(task, this.deps.node()))
+    const node = this.deps.node()
+    const obstacle = await this.deps.volumeObstacle?.(withNodeVolumeNames(task, node), node.hostname)
     if (obstacle !== undefined) throw new TemporaryError(obstacle)
     await this.deps.defaultVolumes?.prepareStart(task)
   }

@@ -1,11 +1,13 @@
 import { BoundDirectoryGuard } from '#agent/data/bound-directory-guard.js'
 import { examinePaths } from '#agent/data/path-states.js'
+import { UsedDirectories } from '#agent/data/used-directories.js'
 import { VolumeGuard } from '#agent/data/volume-guard.js'
 import { ContainerDataFinder } from '#agent/executor/container-data.js'
 import { DefaultVolumes } from '#agent/executor/default-volumes.js'
 import { readLastOutput } from '#agent/executor/last-output.js'
 import type { LocalDataDeps } from '#agent/executor/local-data.js'
 import type { Worker } from '#agent/worker.js'
+import { isMounted } from '#engine/kernel/mount.js'
 import { findOwnSocket } from '#model/hosts/engine-socket.js'
 import type { Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -42,11 +44,13 @@ export class TaskDataParts implements Disposable {
     })
     const directories = new BoundDirectoryGuard({
       files: engine.context.files,
+      isMounted,
       boundPathOf: (volume) => volumes.boundPathOf(volume),
-      used: deps.parts.db.bucket('bound-directories'),
+      used: new UsedDirectories(deps.parts.db),
       clock,
     })
     answers.set(questions.pathStates, (paths) => examinePaths({ files: engine.context.files, clock }, paths))
+    answers.set(questions.confirmDirectory, (source) => directories.confirm(source))
     answers.set(questions.volumeMove, (step) => this.transfers.moves.runStep(step))
     answers.set(questions.volumeStandby, (step) => this.transfers.standbys.runStep(step))
     answers.set(questions.volumeContents, (queries) => this.guard.report(queries))
@@ -64,7 +68,8 @@ export class TaskDataParts implements Disposable {
         ownSocket: findOwnSocket(deps.config.host),
         exists: async (path) => (await engine.context.files.find(path)) !== undefined,
       },
-      volumeObstacle: async (task) => (await this.guard.findObstacle(task)) ?? directories.findObstacle(task),
+      volumeObstacle: async (task, nodeName) =>
+        (await this.guard.findObstacle(task)) ?? directories.findObstacle(task, nodeName),
       volumeProblem: (task) => this.transfers.moves.departures.findProblem(task),
       bindSource: (task, source) => resolveBindSource(deps.parts.db, task, source),
       // A task that starts beside its predecessor must not write to the same files.

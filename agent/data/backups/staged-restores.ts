@@ -59,6 +59,8 @@ interface Swap extends SwapPlan {
 
 export interface StagedRestoresDeps extends StagerDeps {
   stagedRestores: Bucket<StagedRestore>
+  /** Tasks accept a restored directory, also on another disk than the one that they had. */
+  usedDirectories: { forget(path: string): Promise<void> }
   engine: Pick<VolumeWriters, 'whileWritersFrozen'>
   log: Logger
 }
@@ -285,11 +287,12 @@ export class StagedRestores implements Disposable {
   /** May be repeated. */
   private async finishSwap(restoreId: string, swap: Swap): Promise<ResultOf<'swap'>> {
     const { id, kept, replaced } = swap
-    const { volumes, filledDirectories } = this.deps
+    const { volumes, filledDirectories, usedDirectories } = this.deps
     const record = this.read(restoreId)
-    for (const { name, realPath, stagedPath, volume } of record.directories) {
+    for (const { name, realPath, path = realPath, stagedPath, volume } of record.directories) {
       if (staysInPlace(swap, realPath) && exists(stagedPath)) copyAttributes(stagedPath, realPath)
       await filledDirectories.delete(realPath)
+      await usedDirectories.forget(path)
       if (volume && !volumes.has(name))
         await volumes.ensure({
           name,

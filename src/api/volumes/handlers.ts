@@ -188,7 +188,10 @@ function volumeHandlers(
   const confirm: Handler = async (exchange) => {
     const [name, isDryRun] = [exchange.param('name'), exchange.query.flag('dryRun')]
     const place = isDryRun ? undefined : parseDirectoryPlace(name)
-    exchange.json(200, await (place ? confirmDirectory(swarm.control(), place) : volumes.confirmLoss(name, isDryRun)))
+    exchange.json(
+      200,
+      await (place ? confirmDirectory(swarm.control(), clock, place) : volumes.confirmLoss(name, isDryRun)),
+    )
   }
 
   return { list, inspect, create, update, remove, confirm }

@@ -2,6 +2,7 @@ import { hostname } from 'node:os'
 import { HostBackups } from '#agent/data/backups/host-backups.js'
 import type { CatalogDeps } from '#agent/data/backups/catalog/restic-catalog.js'
 import type { Layers } from '#agent/data/backups/layers.js'
+import { UsedDirectories } from '#agent/data/used-directories.js'
 import { findStandbyVolume } from '#agent/data/copies/standby-volumes.js'
 import type { BackupsBackend, VolumeNode } from '#api/volumes/backups-backend.js'
 import type { Clock } from '#base/clock.js'
@@ -62,6 +63,7 @@ export async function openBackups({
     restores: db.bucket('volume-restores'),
     stagedRestores: db.bucket('staged-restores'),
     filledDirectories: db.bucket('backup-directories'),
+    usedDirectories: new UsedDirectories(db),
     engine: parts.engine,
     files: parts.engine.context.files,
     listBinds: () => listBinds(parts),

@@ -295,6 +295,8 @@ export const questions = {
   }),
   /** Has the node forget that a member's volume has shrunk, because its cluster has filled it again. */
   volumeRebuilt: once({ kind: 'volume-rebuilt', body: json(data.volumeQuery), answer: nothing }),
+  /** Has the node accept what it has at this bound path. The answer says whether tasks had to wait for its disk. */
+  confirmDirectory: once({ kind: 'confirm-directory', body: json(text), answer: json(flag) }),
   volumeMove: once({
     kind: 'volume-move',
     body: json(data.moveStep),

@@ -299,7 +299,10 @@ for (const version of ["the machine's", 'a current'])
         wrapRestic(`[ "$1" != init ] && [ "$3" != init ] || echo >>${root}/inits`)
         const made = await Promise.allSettled([host, other].map(({ backups }) => backups.backUp(call)))
         assert.equal(readFileSync(join(root, 'inits'), 'utf8'), '\n')
-        assert.deepEqual(made.map(({ status }) => status), ['fulfilled', 'fulfilled'])
+        assert.deepEqual(
+          made.map(({ status }) => status),
+          ['fulfilled', 'fulfilled'],
+        )
         assert.equal((await host.backups.list(call)).length, 2)
         assert.equal(shell('find new -name "creating-*"', root), '')
       })

@@ -39,7 +39,7 @@ describe('a program that saves its data when it stops', function () {
   before(async () => {
     lab = await startSwarm({ hosts: 1, managers: 1 })
     host = lab.host(1)
-    for (const name of ['mount-point', 'disk']) mkdirSync(at(name))
+    for (const name of ['mount-point', 'second-mount-point', 'disk']) mkdirSync(at(name))
     await deploy(1)
   })
   afterEach(async function () {
@@ -75,5 +75,17 @@ describe('a program that saves its data when it stops', function () {
     assert.deepEqual(readdirSync(at('disk')), [])
     renameSync(at('unmounted'), at('disk'))
     assert.equal(await eventually('it runs', () => run('cat /disk/rows')), 'before')
+  })
+
+  it('goes on without its disk by the advised command', async () => {
+    const container = await host.skep('ps', '-q', '-f', 'name=notes_app')
+    renameSync(at('disk'), at('unmounted'))
+    renameSync(at('second-mount-point'), at('disk'))
+    await host.skep('kill', container)
+    const findAdvice = async (): Promise<string | undefined> =>
+      /skep volume confirm (\S+?)\\?"/.exec(await host.skep('service', 'ps', '--no-trunc', 'notes_app'))?.[1]
+    const place = await eventually('the task names the command', findAdvice, { timeoutMs: 120_000, everyMs: 2_000 })
+    await host.skep('volume', 'confirm', '--force', place ?? '')
+    await eventually('it runs', () => readdirSync(at('disk')).includes('started'), { timeoutMs: 120_000 })
   })
 })

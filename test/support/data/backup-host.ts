@@ -6,6 +6,7 @@ import { HostBackups } from '#agent/data/backups/host-backups.js'
 import type { Layers } from '#agent/data/backups/layers.js'
 import { LockOwners } from '#agent/data/backups/lock-owners.js'
 import type { BackupIdentity } from '#agent/data/backups/snapshots.js'
+import { UsedDirectories } from '#agent/data/used-directories.js'
 import type { Clock } from '#base/clock.js'
 import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
@@ -98,6 +99,7 @@ export class BackupHost {
       restores: store.bucket('volume-restores'),
       stagedRestores: store.bucket('staged-restores'),
       filledDirectories: store.bucket('backup-directories'),
+      usedDirectories: new UsedDirectories(store),
       engine,
       files: userFilesHere,
       listBinds: () => this.binds,

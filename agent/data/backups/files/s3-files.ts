@@ -44,7 +44,9 @@ export function openS3Folder(deps: ResticDeps, access: ResticAccess, folder: str
   const demand = async (...request: Parameters<typeof ask>): Promise<string> => {
     const { status, text } = await ask(...request)
     if (status >= 300)
-      throw unavailable(`${new URL(endpoint).host} answers ${status} ${/<Code>(\w{1,64})</.exec(text)?.[1] ?? ''}`.trim())
+      throw unavailable(
+        `${new URL(endpoint).host} answers ${status} ${/<Code>(\w{1,64})</.exec(text)?.[1] ?? ''}`.trim(),
+      )
     return text
   }
   const listing = `/?list-type=2&prefix=${encodePath(folderPath.slice(1)).replaceAll('/', '%2F')}`

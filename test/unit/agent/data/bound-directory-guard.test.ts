@@ -3,7 +3,9 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { BoundDirectoryGuard } from '#agent/data/bound-directory-guard.js'
-import { volumeFilesHere } from '#engine/volume/volume-files.js'
+import { UsedDirectories } from '#agent/data/used-directories.js'
+import { userFilesHere } from '#engine/containers/files/user-files.js'
+import { isMounted } from '#engine/kernel/mount.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import type { ServiceId } from '#model/ids.js'
@@ -19,15 +21,17 @@ describe("the guard of a task's bound directories", () => {
 
   async function findObstacle(mount: Partial<MountSpec> = {}, labels: Record<string, string> = {}): Promise<string> {
     const guard = new BoundDirectoryGuard({
-      files: { inspectFolder: (path) => volumeFilesHere.inspectFolder(path), isOnOwnDisk: async () => true },
+      files: { ...userFilesHere, isOnOwnDisk: async () => true },
+      isMounted,
       boundPathOf: (volume) => (volume === 'bound' ? at('data') : undefined),
-      used: db.bucket('used'),
+      used: new UsedDirectories(db),
       clock: { nowMs: () => nowMs },
     })
     const bind: MountSpec = { type: 'bind', source: at('data'), target: '/data', readOnly: false, consistency: '' }
     const task = taskSpec({ container: containerSpec({ mounts: [{ ...bind, ...mount }] }) })
     const failure = await guard.findObstacle(
       volumeUserOf({ id: 'db' as ServiceId, spec: serviceSpec('db', { labels, task }) }, 1),
+      'host1',
     )
     return failure ? failureMessage(failure) : ''
   }

@@ -162,6 +162,13 @@ describe('a task with paths of its host', () => {
       assert.deepEqual(swarm.nodesOf('db'), ['n3'])
     })
 
+    it('has the node go on without a share, of which the leader has no record, if a user confirms that', async () => {
+      const confirm = () => terminalOf(swarm.manager, swarm.control)(['volume', 'confirm', '--force', 'n2:/mnt/share'])
+      assert.match((await confirm()).stderr, /knows of no service with data in the directory/)
+      swarm.unmounted.add('n2:/mnt/share')
+      assert.deepEqual([(await confirm()).code, swarm.unmounted.size], [0, 0])
+    })
+
     const leaving: [string, MountSpec, Parameters<PathsFixture['give']>[1], string?][] = [
       ['a file of every node', bindMount('/etc/localtime'), { n1: 'file', n2: 'file', n3: 'file' }],
       ['a share', bindMount('/nfs'), { n1: 'share', n2: 'share', n3: 'empty' }],

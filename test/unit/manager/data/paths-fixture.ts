@@ -49,6 +49,8 @@ export class PathsFixture implements AsyncDisposable {
   /** Nodes that do not answer about their paths. */
   readonly silent = new Set<string>()
   readonly askedPaths: string[] = []
+  /** `n1:/srv/db` for each directory whose tasks wait for its disk. */
+  readonly unmounted = new Set<string>()
   /** `n1 copyDirectory last` for each step. */
   readonly steps: string[] = []
   /** A step may throw here, or return false to go on. */
@@ -142,6 +144,7 @@ export class PathsFixture implements AsyncDisposable {
       this.askedPaths.push(...(body as string[]))
       return (body as string[]).map((path) => this.paths.get(`${nodeId}:${path}`) ?? 'missing')
     }
+    if (kind === questions.confirmDirectory.kind) return this.unmounted.delete(`${nodeId}:${body as string}`)
     if (kind === questions.moveImage.kind) return {}
     if (kind === questions.volumeStandby.kind) return delay(this.manager.clock, 1_000).then(() => ({ isDone: false }))
     if (kind !== questions.volumeMove.kind) throw unavailable('it does not answer')

@@ -7,13 +7,15 @@ import type { ContainerSpec, MountSpec } from '#model/containers/container-spec.
 import type { Control } from '#model/control.js'
 import { describeLeftData } from '#model/data/node-data-json.js'
 import type { Node } from '#model/node.js'
+import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { followAdvice } from '#test/support/advice.js'
 import { terminalOf } from '#test/support/data/manager-terminal.js'
+import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
 import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
-import { controlFixture } from '../control/fixture.js'
+import { controlFixture, echoQuestion } from '../control/fixture.js'
 
 const volume: MountSpec = { type: 'volume', source: 'orders', target: '/data', readOnly: false, consistency: '' }
 const bind: MountSpec = { ...volume, type: 'bind', source: '/srv/db/', target: '/db' }
@@ -51,7 +53,8 @@ describe("a task's data", () => {
   beforeEach(async () => {
     manager = await TestManager.lead(3)
     manager.leaveOut('volume location checker')
-    control = controlFixture(Object.assign({}, manager, { cluster: manager.raft })).control
+    const askNode = nodesAnswering(questions.confirmDirectory, () => false, echoQuestion)
+    control = controlFixture(Object.assign({}, manager, { cluster: manager.raft }), { askNode }).control
   })
   afterEach(() => manager[Symbol.asyncDispose]())
 

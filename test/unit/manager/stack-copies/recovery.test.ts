@@ -36,9 +36,10 @@ import { followAdvice } from '#test/support/advice.js'
 import { inJson } from '#test/support/cluster/asked-nodes.js'
 import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
+import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
 import { terminalOf } from '#test/support/data/manager-terminal.js'
 import { MemoryCatalog } from '#test/support/data/memory-catalog.js'
-import { controlFixture } from '../control/fixture.js'
+import { controlFixture, echoQuestion } from '../control/fixture.js'
 
 describe('the stacks of a swarm that was restored with its recovery file', () => {
   const access = { repository: '/backups', credentials: 'RESTIC_PASSWORD=a', key: 'key' }
@@ -204,7 +205,8 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
 
   beforeEach(async () => {
     manager = await TestManager.lead(2)
-    control = controlFixture(Object.assign({}, manager, { cluster: manager.raft })).control
+    const askNode = nodesAnswering(questions.confirmDirectory, () => false, echoQuestion)
+    control = controlFixture(Object.assign({}, manager, { cluster: manager.raft }), { askNode }).control
     catalog = new MemoryCatalog(manager.clock)
     Object.assign(manager.deps, { openCatalog: catalog.open })
     verdicts = new RecoveryVerdicts()
