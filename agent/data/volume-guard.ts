@@ -58,8 +58,14 @@ export class VolumeGuard implements Disposable {
     const { contents } = volumes
     if (!volumes.has(name) && !volumes.lockOf(name)) {
       try {
-        const { data } = await reportMissing({ volume: name })
+        const { data, shareNode } = await reportMissing({ volume: name })
         if (data) await contents.expect(name, data)
+        else if (shareNode !== undefined)
+          return {
+            kind: 'obstacle',
+            detail: `its volume ${name} is a share on ${shareNode}, and this node lacks it`,
+            remedy: `Run "skep volume create ${name}" on this node, with the driver and options that it has there`,
+          }
       } catch (thrown) {
         return {
           kind: 'obstacle',

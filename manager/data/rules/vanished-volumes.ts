@@ -24,7 +24,11 @@ export function recordMissingVolume(tx: WriteTx, nodeId: string, { volume, data 
   const known = records.find((record) => record.data)?.data
   const last = tx.movesOfVolume(volume).sort(byCreation).at(-1)
   const startsEmpty = last?.takeover?.startsEmpty === true && last.targetId === nodeId
+  const share = tx
+    .byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
+    .find(({ kind, serviceId }) => kind === 'mounted' && tx.get('service', serviceId))
   return {
+    ...(share && { shareNode: share.nodeName }),
     ...(known && { data: known }),
     ...(startsEmpty && { startsEmpty }),
     copies: suggestCopies(tx, nodeId, volume),

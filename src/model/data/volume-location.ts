@@ -89,4 +89,6 @@ export interface KnownVolume {
   copies: string
   /** Set if its replica has come to this node without it: see `Takeover.startsEmpty`. */
   startsEmpty?: boolean
+  /** The name of a node on which a service uses it as a share, or as the volume of a plugin. */
+  shareNode?: string
 }

@@ -41768,6 +41768,9 @@ export namespace skep {
             /** KnownVolume startsEmpty. */
             startsEmpty?: (boolean|null);
 
+            /** KnownVolume shareNode. */
+            shareNode?: (string|null);
+
             /**
              * Creates a new KnownVolume instance using the specified properties.
              * @param [properties] Properties to set
@@ -41808,6 +41811,9 @@ export namespace skep {
 
                 /** KnownVolume startsEmpty */
                 startsEmpty?: (boolean|null);
+
+                /** KnownVolume shareNode */
+                shareNode?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -64659,12 +64659,19 @@ export const skep = $root.skep = (() => {
             KnownVolume.prototype.data = null;
             KnownVolume.prototype.copies = "";
             KnownVolume.prototype.startsEmpty = null;
+            KnownVolume.prototype.shareNode = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(KnownVolume.prototype, "_startsEmpty", {
                 get: $util.oneOfGetter($oneOfFields = ["startsEmpty"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(KnownVolume.prototype, "_shareNode", {
+                get: $util.oneOfGetter($oneOfFields = ["shareNode"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -64685,6 +64692,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(18).string(message.copies);
                 if (message.startsEmpty != null)
                     writer.uint32(24).bool(message.startsEmpty);
+                if (message.shareNode != null)
+                    writer.uint32(34).string(message.shareNode);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -64738,6 +64747,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.startsEmpty = reader.bool();
                             message._startsEmpty = "startsEmpty";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.shareNode = reader.stringVerify();
+                            message._shareNode = "shareNode";
                             continue;
                         }
                     }

@@ -189,4 +189,21 @@ describe('services with local volumes in a swarm', function () {
     await manager.docker('node', 'update', '--availability', 'drain', first)
     await eventually('the task runs on the other node', async () => (await hostOf('files')) !== first)
   })
+
+  it('holds such a task back on a node that lacks the mount, until it is created there', async () => {
+    const share = join(lab.folder, 'uploads')
+    mkdirSync(share)
+    writeFileSync(join(share, 'photo'), '')
+    const createShare = (host: LabHost): Promise<string> =>
+      host.docker('volume', 'create', '-o', 'type=none', '-o', 'o=bind', '-o', `device=${share}`, 'uploads')
+    await createShare(manager)
+    await manager.docker(...create('uploads'))
+    assert.equal(await hostOf('uploads'), 'h1')
+    await manager.docker('node', 'update', '--availability', 'drain', 'h1')
+    await eventually('the task says what it waits for', async () =>
+      (await tasks(manager, 'uploads')).some(({ Status }) => Status.Err?.includes('is a share on h1')),
+    )
+    await createShare(lab.host(2))
+    assert.equal(await eventually('it runs', () => manager.skep('exec', 'uploads.1', 'ls', '/data')), 'photo')
+  })
 })

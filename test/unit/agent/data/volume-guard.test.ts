@@ -27,6 +27,7 @@ describe("the guard of a task's volumes", () => {
   let guard: VolumeGuard
   let recorded: VolumeData | undefined
   let managerError: Error | undefined
+  let shareNode: string | undefined
 
   function boot(): void {
     volumes = new VolumeStore(join(root, 'volumes'), db, idSource(seededRng(1)), new ManualClock(), {
@@ -36,7 +37,7 @@ describe("the guard of a task's volumes", () => {
       volumes,
       async reportMissing() {
         if (managerError) throw managerError
-        return { ...(recorded && { data: recorded }), copies: '. Or take the backup' }
+        return { ...(recorded && { data: recorded }), ...(shareNode && { shareNode }), copies: '. Or take the backup' }
       },
     })
   }
@@ -62,11 +63,21 @@ describe("the guard of a task's volumes", () => {
     root = mkdtempSync(join(tmpdir(), 'skep-guard-'))
     db = new MemoryKeyValue()
     managerError = undefined
+    shareNode = undefined
     boot()
     await volumes.ensure({ name, labels: { own: 'x', [backupSeriesLabel]: 's1' } })
     await write(2e6)
   })
   afterEach(() => rmSync(root, { recursive: true }))
+
+  it('gives a task no empty volume in the place of a share that was created on other nodes only', async () => {
+    await volumes.remove(name, false)
+    ;[recorded, shareNode] = [undefined, 'host2']
+    assert.match(await findObstacle(), /volume pg-wal is a share on host2, and this node lacks it.*volume create/)
+    assert.equal(volumes.has(name), false)
+    await volumes.ensure({ name, options: { type: 'nfs', o: 'addr=192.0.2.1', device: ':/wal' } })
+    assert.equal(await findObstacle(), '')
+  })
 
   for (const path of ['volumes', `volumes/${name}`, `volumes/${name}/_data`])
     it(`holds tasks and copies back, but no other container, while the disk at ${path} is not mounted`, async () => {

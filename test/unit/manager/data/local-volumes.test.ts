@@ -3,6 +3,7 @@ import { answerSnapshots } from '#test/support/data/snapshot-answers.js'
 import { must } from '#base/assert.js'
 import { delay } from '#base/clock.js'
 import { locationCheckerLoop } from '#manager/data/locations/location-checker.js'
+import { recordMissingVolume } from '#manager/data/rules/vanished-volumes.js'
 import { holdersMax } from '#manager/data/rules/volume-homes.js'
 import { jobLoops } from '#manager/orchestrator/jobs/loop.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
@@ -553,6 +554,16 @@ describe('a service with a local volume', () => {
       await deploy('db')
       await setState(nodeOf('db'), 'down')
       assert.equal(nodesOf('db').length, 1)
+    })
+
+    it('tells a node that lacks the volume where it is a share, for as long as a service uses it', async () => {
+      const askAbout = async (): Promise<string | undefined> =>
+        (await manager.store.update((tx) => recordMissingVolume(tx, 'other', { volume: 'data' }))).shareNode
+      kind = 'mounted'
+      await deploy('db')
+      assert.equal(await askAbout(), nodeOf('db'))
+      await control.removeService('db')
+      assert.equal(await askAbout(), undefined)
     })
 
     it('records its identity and a size that has changed much, and forgets them only if it was removed', async () => {
