@@ -9,7 +9,7 @@ import { NodeState } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { verdictLengthMax } from '#model/services/rollout-record.js'
 import { isAsleep } from '#model/services/sleep.js'
-import { waitingMaxMs } from '#model/services/start-limits.js'
+import { startWithDataMaxMs, waitingMaxMs } from '#model/services/start-limits.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
 import {
   toFindings,
@@ -25,7 +25,7 @@ import { originOfDownService, originOfFailingSite } from './fault-origin.js'
 import { judgeUnchangedServices, type ServicesVerdict } from './outcome.js'
 import { hasDefaults } from './rules/defaults.js'
 import { membersOf } from './rules/members.js'
-import { findExpectedStatuses, findStatusesBeforeStep } from './rules/site-answers.js'
+import { findExpectedStatuses, findStatusesBeforeStep, revisionsOf } from './rules/site-answers.js'
 import { startLimitMsOf } from './rules/start-limit.js'
 import { lagMaxMs, SiteWatch, type SiteWatchDeps } from './site-watch.js'
 import { LeaderWatch, type Watch } from './watch.js'
@@ -173,9 +173,15 @@ export function findStartLimitMs(
   const brought = sites.filter(
     (site) => site.State === 'fails' && (site.IsSealed || !originOfFailingSite(before, site)),
   )
-  if (!hasDefaults(tx, stack) || !brought.every(mayStillStart)) return 0
   const services = brought.flatMap(({ Service }) => tx.byName('service', Service) ?? [])
-  return Math.max(0, ...services.map((service) => startLimitMsOf(tx, service)))
+  const limitsMs = services.map((service) => startLimitMsOf(tx, service))
+  if (hasDefaults(tx, stack)) return brought.every(mayStillStart) ? Math.max(0, ...limitsMs) : 0
+  // Without the defaults, no task has waited for its port. And a database begins with the recovery of its copy.
+  const isRestored = revisionsOf(tx, stack).at(-1)?.restoredTimeMs !== undefined
+  const isStarting = (site: Site): boolean =>
+    (isRestored || site.IsSealed === true) &&
+    (mayStillStart(site) || (site.Status === undefined && !site.IsIntermittent))
+  return brought.every(isStarting) ? Math.max(0, ...limitsMs.map((ms) => ms || startWithDataMaxMs)) : 0
 }
 
 function failureOfSite(stack: string, site: Site): Failure {

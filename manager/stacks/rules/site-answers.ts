@@ -1,10 +1,13 @@
 /* A change has worked only if each site answers as well as it did before. These functions say what that is, and compare. */
 import { classOf, isWorse, type Site } from '#model/monitoring/site.js'
+import type { Service } from '#model/service.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
 import { sitesOf } from '#model/stacks/proof.js'
+import { shortName, stackLabel } from '#model/stacks/stack.js'
 import type { SiteStatuses, StoredRevision } from '#model/stacks/stack-record.js'
 import { membersOf } from './members.js'
+import { sealOf } from './seal.js'
 import { hasGoneBackItself } from './undo.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -27,17 +30,44 @@ function findProvedStatuses(revisions: readonly StoredRevision[]): SiteStatuses 
 export function findExpectedStatuses(revisions: readonly StoredRevision[]): SiteStatuses {
   const last = revisions.at(-1)
   if (!last?.answersBefore || (last.outcome !== 'running' && isProved(last))) return {}
-  const { rollbackTo = 0, restoredTimeMs } = last
-  const target =
-    restoredTimeMs === undefined
-      ? revisions.find(({ number }) => number === rollbackTo)
-      : revisions.findLast(({ timeMs, proof }) => proof && timeMs <= restoredTimeMs)
+  const target = findTarget(revisions, last)
   const then = findProvedStatuses(target ? [target] : [])
   const lower = ([address, status]: [string, number]): [string, number] => {
     const earlier = then[address] ?? status
     return [address, isWorse(earlier, status) ? earlier : status]
   }
   return Object.fromEntries(Object.entries(last.answersBefore.statuses).map(lower))
+}
+
+/** The revision to which a rollback or restore goes back. */
+function findTarget(
+  revisions: readonly StoredRevision[],
+  { rollbackTo = 0, restoredTimeMs }: StoredRevision,
+): StoredRevision | undefined {
+  return restoredTimeMs === undefined
+    ? revisions.find(({ number }) => number === rollbackTo)
+    : revisions.findLast(({ timeMs, proof }) => proof && timeMs <= restoredTimeMs)
+}
+
+/**
+ * Whether a published port of a service, such as `8000/tcp`, has answered in the version that a restore has brought back, or
+ * that a copy was made of. The tasks of these have no earlier ones that would know.
+ */
+export function hasAnsweredInOriginal(tx: ReadTx, { spec }: Service, address: string): boolean {
+  const own = spec.labels[stackLabel]
+  const stack = sealOf(tx, own)?.original ?? own ?? ''
+  const revisions = revisionsOf(tx, stack)
+  const last = revisions.at(-1)
+  if (!last || (stack === own && last.restoredTimeMs === undefined)) return false
+  const version = last.restoredTimeMs === undefined ? revisions.findLast(isProved) : findTarget(revisions, last)
+  // A copy's ports have no host address.
+  const portOf = (whole: string): string => whole.slice(whole.lastIndexOf(':') + 1)
+  return ((version?.proof ?? version?.afterRollback?.proof)?.sites ?? []).some(
+    (site) =>
+      site.state === 'answers' &&
+      portOf(site.address) === portOf(address) &&
+      shortName(stack, site.service) === shortName(own, spec.name),
+  )
 }
 
 /** What a step without a revision, such as a failover, has to match. */

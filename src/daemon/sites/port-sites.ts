@@ -31,7 +31,7 @@ const loopback = '127.0.0.1'
 export function listPortChecks(deps: PortCheckDeps, service: Service): SiteCheck[] {
   return groupPorts(listPorts(deps, service)).map(({ port, Address, verdict }) => ({
     site: { Kind: 'port', Address, ...describeService(service) },
-    history: findPortHistory(deps.view, service, port.targetPort),
+    history: findPortHistory(deps.view, service, port.targetPort, Address),
     run: () => judgeWithoutTasks(deps.view, service) ?? verdict ?? checkPort(deps, service, port),
   }))
 }

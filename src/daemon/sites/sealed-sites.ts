@@ -37,7 +37,7 @@ export function listSealedChecks(deps: ServiceCheckDeps, service: Service): Site
     const request = usesProxyProtocol ? undefined : requestFor(port, isRouted)
     return {
       site: { Kind: 'port', Address, ...owner },
-      history: findPortHistory(view, service, targetPort),
+      history: findPortHistory(view, service, targetPort, Address),
       run: () => judgeWithoutTasks(view, service) ?? verdict ?? askTasks(deps, service, { port: targetPort, request }),
     }
   })

@@ -3,8 +3,10 @@ import { listSealedChecks } from '#daemon/sites/sealed-sites.js'
 import { excuseUnusedPorts } from '#daemon/sites/unused-ports.js'
 import { sealStack } from '#manager/stacks/rules/seal.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
-import { describeSiteState, siteName, type PortQuery, type PortReply } from '#model/monitoring/site.js'
+import { describeSiteState, siteName, type PortQuery, type PortReply, type Site } from '#model/monitoring/site.js'
+import { toFindings } from '#model/stacks/proof.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import type { StackRecord, StoredRevision } from '#model/stacks/stack-record.js'
 import { TaskState } from '#model/task-state.js'
 import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
 import { service, serviceSpec, task } from '#test/support/cluster/objects.js'
@@ -17,14 +19,29 @@ interface Copy {
   reported?: number[]
   before?: number[]
   stack?: string
+  /** The revisions of the copy's original, each with the ports that have answered in its proof. */
+  history?: (Partial<StoredRevision> & { answered?: string[] })[]
 }
 
-async function ask({ labels, open, reported, before, stack = 'try' }: Copy) {
+async function ask({ labels, open, reported, before, stack = 'try', history = [] }: Copy) {
   await using manager = new TestManager()
   const portsOf = (ports: number[]) => ({ ports, ipv4Only: [] })
-  const web = service('web', { spec: serviceSpec('web', { labels: { ...labels, [stackLabel]: stack } }) })
+  const web = service('web', { spec: serviceSpec(`${stack}_web`, { labels: { ...labels, [stackLabel]: stack } }) })
   await manager.store.update((tx) => {
     sealStack(tx, 'try', { original: 'shop', isDrill: false })
+    const revisions = history.map(({ answered, ...rest }, at) => {
+      const sites = answered?.map(
+        (Address): Site => ({ Kind: 'port', Address, Service: 'shop_web', State: 'answers', Detail: '' }),
+      )
+      return {
+        number: at + 1,
+        timeMs: at * 10,
+        actor: { kind: 'socket' },
+        ...(sites && { proof: toFindings(sites) }),
+        ...rest,
+      } as StoredRevision
+    })
+    tx.create('stack', { id: 'shop', revisions } as StackRecord)
     tx.create('node', testNode('n1'))
     tx.create('service', web)
     const one = task('one', { serviceId: 'web' as ServiceId, nodeId: 'n1' as NodeId })
@@ -78,6 +95,20 @@ describe('a closed port', () => {
     ['is a note, and no answer, if the service has never listened at all', { open: {}, reported: [] }, note],
     ['fails if the task has listened on it', { open: { 80: 200 }, reported: [80, 8448] }, failure],
     ['fails if a replaced task has listened on it', { open: { 80: 200 }, reported: [80], before: [8448] }, failure],
+    [
+      'fails if it has answered in the version that is copied or restored',
+      { open: {}, reported: [], history: [{ answered: ['127.0.0.1:8448/tcp'] }, {}] },
+      failure,
+    ],
+    [
+      'is a note if only a later version than the restored one has opened it',
+      {
+        open: {},
+        reported: [],
+        history: [{ answered: ['80/tcp'] }, { answered: ['8448/tcp'] }, { restoredTimeMs: 5 }],
+      },
+      note,
+    ],
     ['is a note without a record, if the service answers elsewhere', { open: { 80: 200 } }, note],
     ['fails without a record, if the service answers nowhere', { open: {} }, failure],
   ]

@@ -129,6 +129,17 @@ describe('the judge', () => {
     assert.deepEqual([(await patient).outcome, (await hasty).outcome], ['completed', 'failed'])
   })
 
+  it("gives it also to the copy of a stack of Docker's client, whose tasks do not wait for their ports", async () => {
+    await using shop = await startSite({ defaults: false })
+    const { answer } = shop.site
+    shop.site.answer = () => ({ State: 'fails', IsSealed: true, Detail: 'the port is closed' })
+    const patient = shop.judge(true)
+    await shop.pass(100)
+    shop.site.answer = answer
+    await shop.pass(30)
+    assert.equal((await patient).outcome, 'completed')
+  })
+
   it('rolls back a version whose site answers 500, also under another leader', async () => {
     await using shop = await startSite()
     await shop.begin({ services: [web('web:500')] })
