@@ -10,8 +10,13 @@ import { isBack } from '#model/services/traffic.js'
 import { settingFaults } from '#model/settings/faults.js'
 import { preStartJobName } from '#model/settings/own-labels.js'
 import { limited, settingWarnings } from '#model/settings/warnings.js'
-import { describeLeftBehind, describeVerdict, encodeAftermath } from '#model/stacks/aftermath.js'
-import { describeChoices, describeLeftServices, encodeFailedDeployment } from '#model/stacks/failed-deployment.js'
+import { describeLeftBehind, describeVerdict, encodeAftermath, encodeSnapshot } from '#model/stacks/aftermath.js'
+import {
+  adviseAfterDamage,
+  describeChoices,
+  describeLeftServices,
+  encodeFailedDeployment,
+} from '#model/stacks/failed-deployment.js'
 import { isFailing } from '#model/stacks/recheck.js'
 import { describeCommit } from '#model/stacks/source-text.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -36,7 +41,7 @@ import { isHelperJob } from '#model/jobs/helper-job.js'
 import { isUndoActor } from '#model/access/actor.js'
 import { isRecoveryActor } from '#model/backups/swarm-recovery.js'
 import { joinSentences } from '#model/monitoring/deployment-report.js'
-import { findAftermath } from '../../stacks/rules/aftermath.js'
+import { findAftermath, findSnapshotBeforeFailure } from '../../stacks/rules/aftermath.js'
 import { findFailedDeployment } from '../../stacks/rules/failed-deployment.js'
 import { sourceOf } from '../../stacks/rules/source.js'
 import { explainRevision } from '../../stacks/rules/source-summary.js'
@@ -92,6 +97,9 @@ export function deploymentFault(tx: ReadTx, stack: Stack, nowMs: number): Fault 
   // A followed change has problems of its own, which last until it is fixed.
   if (!failed || !revision || revision.actor.kind === 'follower') {
     const fault = newestRevisionFault(tx, stack, nowMs, { isBroken })
+    const snapshot = fault && !aftermath && newest.cause !== 'rollback' && findSnapshotBeforeFailure(tx, stack.id)
+    if (snapshot)
+      return { ...fault, remedy: joinSentences(fault.remedy, adviseAfterDamage(stack.id, encodeSnapshot(snapshot))) }
     if (!fault || !aftermath?.Verdict) return fault
     const isRollback = isUndoActor(newest.actor) || (newest.cause === 'rollback' && newest.outcome === 'failed')
     const target = newest.rollbackTo === undefined ? '' : ` to revision ${newest.rollbackTo}`

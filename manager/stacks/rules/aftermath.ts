@@ -4,7 +4,7 @@ import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { hasKind, isUnschedulable, withoutOutput, type Failure } from '#model/monitoring/failure.js'
 import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { awaitedNamesOf, isJobMode, type ServiceSpec } from '#model/service.js'
-import type { Aftermath } from '#model/stacks/aftermath.js'
+import type { Aftermath, HelpfulSnapshot } from '#model/stacks/aftermath.js'
 import type { Recheck } from '#model/stacks/recheck.js'
 import { hasCompleted, type StackEntry, type StoredRevision } from '#model/stacks/stack-record.js'
 import { hasStarted } from '#model/task.js'
@@ -76,18 +76,30 @@ export function findAftermath(tx: ReadTx, stack: string): Aftermath | undefined 
       .filter((name) => !returned.includes(name))
       .sort(),
     hasOutsideDatabase: reach ? reach === 'elsewhere' : namesOnlyOutsideDatabases(specs),
-    ...(snapshot &&
-      mayHelp && {
-        snapshot: {
-          target: revisionOfSnapshot(snapshot),
-          data: saved,
-          timeMs: snapshot.description.timeMs,
-          moment: snapshot.backup?.id || momentIdOf(snapshot),
-        },
-      }),
+    ...(snapshot && mayHelp && { snapshot: describeSnapshot(snapshot) }),
     ...(beforeCommand && { beforeCommand }),
     ...(replaced && returned.length > 0 && { returned: { data: returned, moment: momentIdOf(replaced) } }),
     ...(hadWorked && !isHostAtFault && { workingRevision: last.number }),
+  }
+}
+
+/** For a failed change that nothing takes back, as one by Swarm's commands: the snapshot from before its version has run. */
+export function findSnapshotBeforeFailure(tx: ReadTx, stack: string): HelpfulSnapshot | undefined {
+  const snapshot = findDefaultSnapshot(tx, stack)
+  if (!snapshot || !isInReach(tx, snapshot) || nameData(snapshot).length === 0) return undefined
+  const target = revisionOfSnapshot(snapshot)
+  const changes = entriesOf(tx, stack, 'service').filter(
+    ({ revision, action }) => revision > target && action !== 'unchanged',
+  )
+  return hasNewVersionRun(tx, stack, target, changes) ? describeSnapshot(snapshot) : undefined
+}
+
+function describeSnapshot(snapshot: StackSnapshot): HelpfulSnapshot {
+  return {
+    target: revisionOfSnapshot(snapshot),
+    data: nameData(snapshot),
+    timeMs: snapshot.description.timeMs,
+    moment: snapshot.backup?.id || momentIdOf(snapshot),
   }
 }
 

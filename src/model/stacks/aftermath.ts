@@ -2,6 +2,14 @@
 import { listSome } from '#base/list-some.js'
 import { describeRecheck, encodeRecheck, isFailing, type Recheck, type RecheckJson } from './recheck.js'
 
+/** `target` is the revision whose code and data it has. */
+export interface HelpfulSnapshot {
+  target: number
+  data: string[]
+  timeMs: number
+  moment: string
+}
+
 /** The state of a stack whose newest revision is a rollback of its code, or a failed one that the leader takes care of. */
 export interface Aftermath {
   /** Whether the stack works after the rollback. Absent if nothing has gone back, or the rollback was superseded. */
@@ -14,8 +22,8 @@ export interface Aftermath {
   data: string[]
   /** Whether the services name a database outside the stack. */
   hasOutsideDatabase: boolean
-  /** Only a snapshot that is likely to help. `target` is the revision whose code and data it has. */
-  snapshot?: { target: number; data: string[]; timeMs: number; moment: string }
+  /** Only a snapshot that is likely to help. */
+  snapshot?: HelpfulSnapshot
   /** The volumes that have gone back with the code, and the moment with what the failed version had written to them. */
   returned?: { data: string[]; moment: string }
   /** The moment before a one-off command that has run another version on the data, as a migration by hand does. */
@@ -46,6 +54,15 @@ export interface AftermathJson {
   KeptClosed?: string
 }
 
+export function encodeSnapshot({
+  target,
+  data,
+  timeMs,
+  moment,
+}: HelpfulSnapshot): NonNullable<AftermathJson['Snapshot']> {
+  return { Target: target, Data: data, Time: new Date(timeMs).toISOString(), Moment: moment }
+}
+
 export function encodeAftermath({
   verdict,
   snapshot,
@@ -61,14 +78,7 @@ export function encodeAftermath({
     Migrations: lists.migrations,
     Data: lists.data,
     HasOutsideDatabase: lists.hasOutsideDatabase,
-    ...(snapshot && {
-      Snapshot: {
-        Target: snapshot.target,
-        Data: snapshot.data,
-        Time: new Date(snapshot.timeMs).toISOString(),
-        Moment: snapshot.moment,
-      },
-    }),
+    ...(snapshot && { Snapshot: encodeSnapshot(snapshot) }),
     ...(returned && { Returned: { Data: returned.data, Moment: returned.moment } }),
     ...(beforeCommand && {
       BeforeCommand: { Moment: beforeCommand.moment, Time: new Date(beforeCommand.timeMs).toISOString() },

@@ -99,9 +99,7 @@ export function describeChoices(
   const reason = failed?.Reason ?? ''
   const target = failed?.HasTargetFailed ? undefined : failed?.Target
   const snapshot = aftermath?.Snapshot
-  const withData =
-    snapshot &&
-    `run "${restoreCommand(stack, snapshot.Moment)}". That returns the code and ${listSome(snapshot.Data, namedMax)} to ${describeTime(snapshot.Time)}, before revision ${snapshot.Target + 1}, and drops all later writes there.`
+  const withData = snapshot && describeReturn(stack, snapshot)
   if (failed?.Rollback === 'failed' || (failed?.Rollback !== 'none' && isFailing(aftermath?.Verdict))) {
     const command = aftermath?.BeforeCommand
     // The deployment's own snapshot has what that command has written.
@@ -117,10 +115,19 @@ export function describeChoices(
   }
   if (!failed) return ''
   const withoutData = reason !== '' && target !== undefined ? `${describeWaysOn(stack, target)} ` : ''
-  if (withData) return `${withoutData}If the failed version has damaged the data, ${withData}`
+  if (snapshot) return withoutData + adviseAfterDamage(stack, snapshot)
   if (reason === '') return ''
   if (target === undefined) return 'Deploy a corrected version.'
   return `${withoutData}That undoes no changes to data, so if the earlier version cannot read it, ${adviseChoice(stack)} instead.`
+}
+
+type SnapshotJson = NonNullable<AftermathJson['Snapshot']>
+
+export const adviseAfterDamage = (stack: string, snapshot: SnapshotJson): string =>
+  `If the failed version has damaged the data, ${describeReturn(stack, snapshot)}`
+
+function describeReturn(stack: string, { Moment, Data, Time, Target }: SnapshotJson): string {
+  return `run "${restoreCommand(stack, Moment)}". That returns the code and ${listSome(Data, namedMax)} to ${describeTime(Time)}, before revision ${Target + 1}, and drops all later writes there.`
 }
 
 export const adviseEarlierData = (stack: string): string =>

@@ -81,6 +81,15 @@ describe('the verdict on going back', function () {
       }
     })
 
+  it("names the snapshot also for a stack of Swarm's commands, which does not go back by itself", async () => {
+    await deploy({ db, web: { image: 'web:1' } })
+    await deploy({ db, web: { image: 'bad:1' } }, 1)
+    assert.match(
+      await swarm.problem('deployment-failed'),
+      /damaged the data, run "skep restore shop --at before-2"\. That returns the code and shop_rows/,
+    )
+  })
+
   it('names the moment before a second failure, with its time, if the site has worked since the first', async () => {
     await giveDefaults()
     await deploy({ db, web: { image: 'web:1' } })
