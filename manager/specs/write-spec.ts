@@ -229,7 +229,7 @@ export function replaceRecoveredSpec(tx: WriteTx, service: Service, spec: Servic
 /** The rollback of a service brings back an old version number, but only the numbers after the running one can be held. */
 export function raiseVersion(tx: WriteTx, old: Service | undefined, service: Service): Service {
   if (!old || service.specVersion > old.specVersion) return service
-  const specVersion = old.meta.version
+  const specVersion = nextVersionOf(tx, old)
   const startOrder = mayStart(service, service.specVersion) && service.startOrder
   const order = startOrder && { startOrder: { ...startOrder, readyVersion: specVersion } }
   tx.update('service', { ...service, specVersion, ...order })
@@ -325,12 +325,15 @@ function updated(tx: ReadTx, service: Service, spec: ServiceSpec, nowMs: number)
  * clients who have seen the write are known to have seen the spec.
  */
 function withNewVersion(tx: ReadTx, { updateStatus, ...service }: Service, spec: ServiceSpec): Service {
-  const { meta, specVersion, previousSpecVersion = 0 } = service
-  // A write that is under way has no version yet.
-  const next = meta.version > 0 ? meta.version : Math.max(tx.index, specVersion + 1, previousSpecVersion + 1)
+  const next = nextVersionOf(tx, service)
   // The new tasks of an update stay on trial, also if none is left to replace.
   const goesOn = updateStatus?.state === UpdateState.updating && !service.canary && makesSameTasks(service.spec, spec)
   return { ...service, spec, specVersion: next, ...(goesOn && { updateStatus }) }
+}
+
+/** A write that is under way has no version yet. */
+function nextVersionOf(tx: ReadTx, { meta, specVersion, previousSpecVersion = 0 }: Service): number {
+  return meta.version > 0 ? meta.version : Math.max(tx.index, specVersion + 1, previousSpecVersion + 1)
 }
 
 /** The service with a start order that lets its tasks start. It follows only updates of others that are yet to come. */

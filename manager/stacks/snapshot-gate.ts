@@ -17,7 +17,14 @@ import { listKnownObstacles } from '../stack-copies/rules/snapshot-check.js'
 import { describeForSnapshot, listStartedServices, mayHaveData } from '../stack-copies/rules/snapshot-contents.js'
 import { listRestingVolumes } from '../stack-copies/rules/snapshot-renewal.js'
 import { awaitsSnapshot, holdForSnapshot, listWaiters, withoutHold } from '../stack-copies/rules/snapshot-waiters.js'
-import { asNotTaken, dropSnapshot, listSnapshots, startSnapshot } from '../stack-copies/rules/snapshots.js'
+import {
+  asNotTaken,
+  dropSnapshot,
+  findAwaitedSnapshot,
+  isOfFailureAction,
+  listSnapshots,
+  startSnapshot,
+} from '../stack-copies/rules/snapshots.js'
 import { describeStackObjects, listSavedImages } from '../stack-copies/rules/stack-objects.js'
 import { raiseDesired } from '../orchestrator/plan.js'
 import { raiseVersion, type Origin } from '../specs/write-spec.js'
@@ -44,7 +51,7 @@ export function gateOnSnapshot(tx: WriteTx, stack: string, origin: Origin, gate:
   const need = isWaived ? undefined : findSnapshotNeed(change)
   if (need?.shared) shareSnapshot(tx, need.shared, chooseDemands(change, need, consent))
   else if (need) beginSnapshot(tx, change, need, { nowMs: origin.nowMs, consent })
-  const isTaking = findTaking(tx, stack) !== undefined
+  const isTaking = findAwaitedSnapshot(tx, stack) !== undefined
   const held = isTaking && !replacesData ? listNewVersions(change) : []
   for (const { old, next } of held) holdForSnapshot(tx, old, raiseVersion(tx, old, next), isRollback)
   if (isRollback || !isTaking)
@@ -55,12 +62,8 @@ export function gateOnSnapshot(tx: WriteTx, stack: string, origin: Origin, gate:
 
 /** Ends a copy whose revision was rolled back or removed before it could start. */
 export function dropUnawaitedSnapshot(tx: WriteTx, stack: string): void {
-  const taking = findTaking(tx, stack)
+  const taking = findAwaitedSnapshot(tx, stack)
   if (taking && listWaiters(tx, stack).length === 0) dropSnapshot(tx, taking.id)
-}
-
-function findTaking(tx: ReadTx, stack: string): StackSnapshot | undefined {
-  return listSnapshots(tx, stack).find(({ cause, state }) => cause === 'deployment' && state === 'taking')
 }
 
 /** The leader's own rollback has nobody to ask, and the moment before the failed deployment has the data. */
@@ -76,9 +79,14 @@ function chooseDemands(change: StackChange, need: SnapshotNeed, consent: Consent
 /** The snapshot has to satisfy the change that demands most. */
 function shareSnapshot(tx: WriteTx, { id }: StackSnapshot, demands: Demands): void {
   const present = tx.get('stackSnapshot', id)
-  if (!present?.isOptional || (demands.isOptional && !demands.isNeeded)) return
-  const { isOptional: _, isNeeded: _needed, ...rest } = present
-  tx.update('stackSnapshot', { ...rest, ...demands })
+  if (!present?.isOptional) return
+  // Users find the way back from a later revision by its number.
+  const beforeRevision = findNewestNumber(tx, present.stack)
+  const isLater = isOfFailureAction(present) && beforeRevision > present.description.revision
+  const own = isLater ? { ...present, beforeRevision } : present
+  const { isOptional: _, isNeeded: _needed, ...rest } = own
+  const shared = demands.isOptional && !demands.isNeeded ? own : { ...rest, ...demands }
+  if (shared !== present) tx.update('stackSnapshot', shared)
 }
 
 function beginSnapshot(

@@ -2,11 +2,10 @@
 import type { Actor } from '#model/access/actor.js'
 import type { StackDescription } from '#model/backups/stack-backup.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
-import { isJobMode, type Service } from '#model/service.js'
+import type { Service } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
-import { TaskState } from '#model/task-state.js'
-import { hasStarted } from '#model/task.js'
 import { isOfVersion, isSameRevision, membersOf } from './rules/members.js'
+import { startsOtherVersion } from './rules/other-version.js'
 import { isThrowawayCopy } from './rules/seal.js'
 import { findFormerStack, listFormerData } from '../stack-copies/rules/former-data.js'
 import {
@@ -65,14 +64,6 @@ export function listNewVersions({ before, after, stack, isRollback }: StackChang
 function isRestart(tx: ReadTx, old: Service, next: Service): boolean {
   if (awaitsSnapshot(old) || isMigration(tx, next) || next.spec.before?.preStart.length) return false
   return isOfVersion({ spec: old.spec.task }, next.spec)
-}
-
-/** A rollback runs no job. What is stopped starts later, without another change. Its version may also be the one that has the data now. */
-function startsOtherVersion(before: ReadTx, { id, spec, runs, startOrder }: Service): boolean {
-  if (startOrder?.skipsRun || (isJobMode(spec.mode) && !runs)) return false
-  const started = before.tasksByService(id).filter(hasStarted)
-  const last = started.toSorted((a, b) => a.meta.createdAtMs - b.meta.createdAtMs).at(-1)
-  return !started.some((task) => (task === last || task.status.state === TaskState.running) && isOfVersion(task, spec))
 }
 
 /** Undefined if the change needs no snapshot, or its revision has one already. */

@@ -1,6 +1,9 @@
+import { unlessAborted } from '#base/abort.js'
 import { delay } from '#base/clock.js'
+import { unavailable } from '#base/errors.js'
 import type { Stack } from '#model/stacks/stack-record.js'
 import type { ChangeDeps } from '../control/deps.js'
+import { findAwaitedSnapshot, isOfFailureAction } from '../stack-copies/rules/snapshots.js'
 import { burstPauseMs } from '../stacks/record.js'
 import { findUndecided, type FailedRevision } from '../stacks/rules/undo.js'
 import type { Jobs } from '../store/loop-jobs.js'
@@ -70,7 +73,19 @@ class Undoer implements LoopHandler {
     // Docker's client may have more services to send, which would put a part of the failed version back.
     const openForMs = Math.min(failure.openUntilMs - deps.clock.nowMs(), burstPauseMs)
     if (openForMs > 0) await delay(deps.clock, openForMs, signal)
+    await this.awaitSnapshot(failure.stack, signal)
     await new Undo(deps, failure, signal).run()
+  }
+
+  /** No volume can go back with its service while the snapshot for another service's failure action is being copied. */
+  private async awaitSnapshot(stack: string, signal: AbortSignal): Promise<void> {
+    const { store } = this.deps
+    using changes = store.watch(({ table }) => table === 'stackSnapshot')
+    for (;;) {
+      const snapshot = findAwaitedSnapshot(store.view(), stack)
+      if (!snapshot || !isOfFailureAction(snapshot) || snapshot.error !== '') return
+      if (!(await unlessAborted(changes.takeAll(), signal))) throw unavailable('the watch of the store has ended')
+    }
   }
 }
 

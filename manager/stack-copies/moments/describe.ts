@@ -5,7 +5,7 @@ import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { isWithin } from '#model/data/directory-move.js'
 import { explainLackOfRoom } from '../rules/snapshot-parts.js'
 import { nameSavedData } from '../rules/snapshot-reach.js'
-import { kindOfSnapshot, listAskedNodes, momentIdOf } from '../rules/snapshots.js'
+import { isOfFailureAction, kindOfSnapshot, listAskedNodes, momentIdOf } from '../rules/snapshots.js'
 
 /** A moment whose data is on the nodes. */
 export interface NodeMoment {
@@ -26,7 +26,9 @@ export function momentOfSnapshot(snapshot: StackSnapshot): NodeMoment {
   const { cause, beforeRevision, description, expiresAtMs } = snapshot
   const kind = kindOfSnapshot(snapshot)
   const ofRevision = `before ${kind === 'replaced' ? 'the restore in ' : ''}revision ${beforeRevision}`
-  const reason = beforeRevision > 0 ? ofRevision : cause === 'hourly' ? 'hourly' : 'on request'
+  const ofRollback = `before the rollback of revision ${description.revision}`
+  const otherwise = isOfFailureAction(snapshot) ? ofRollback : cause === 'hourly' ? 'hourly' : 'on request'
+  const reason = beforeRevision > 0 ? ofRevision : otherwise
   return { id: momentIdOf(snapshot), kind, reason, description, expiresAtMs, snapshot }
 }
 

@@ -20,7 +20,7 @@ import {
   removalIdOf,
 } from './removed-stacks.js'
 import { describeEndingLayers, describeWithAllData } from './snapshot-contents.js'
-import { dropSnapshot, explainTooLarge, listSnapshots, startSnapshot } from './snapshots.js'
+import { dropSnapshot, explainTooLarge, findAwaitedSnapshot, startSnapshot } from './snapshots.js'
 import { isThrowawayCopy } from '../../stacks/rules/seal.js'
 import { listFailedDigests, sourceOf } from '../../stacks/rules/source.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
@@ -163,7 +163,7 @@ function listDeployers(tx: ReadTx, stack: string): string[] {
 function describeRemoved(tx: ReadTx, stack: string): StackDescription {
   const description = describeWithAllData(tx, stack)
   // A revision that still waits for its snapshot has never run, and must not come back without one.
-  const awaited = listSnapshots(tx, stack).find(({ cause, state }) => cause === 'deployment' && state === 'taking')
+  const awaited = findAwaitedSnapshot(tx, stack)
   const { objects, images } = awaited?.description ?? description
   // External secrets stay in the swarm, and one that a user removes must not live on here.
   const isOwn = ({ name }: { name: string }): boolean => !objects.external.includes(name)

@@ -12,7 +12,8 @@ import { hasStarted, writtenSources, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { servesOnlyWhenReady } from './returnable.js'
 import { isUsedByRestore } from './snapshot-retention.js'
-import { listSnapshots } from './snapshots.js'
+import { isLeavingFailure } from './snapshot-waiters.js'
+import { isOfFailureAction, listSnapshots } from './snapshots.js'
 import { othersInSlot } from '../../orchestrator/rules/slot-tasks.js'
 import { budgetOf } from '../../orchestrator/rules/stop-budget.js'
 import { isOfVersion, stackOf } from '../../stacks/rules/members.js'
@@ -29,19 +30,31 @@ const writesData = (task: Task): boolean => writtenSources(task).length > 0
  */
 export function holdForRenewal(tx: WriteTx, service: Service, task: Task): boolean {
   if (!writesData(task)) return false
-  const stack = stackOf(service)
-  const newest = stack === undefined ? undefined : tx.get('stack', stack)?.revisions.at(-1)
-  if (stack === undefined || newest?.outcome !== 'running') return false
-  const snapshot = listSnapshots(tx, stack).find(
-    ({ cause, state, beforeRevision }) =>
-      cause === 'deployment' && state === 'kept' && beforeRevision === newest.number,
-  )
+  const snapshot = findSnapshotBefore(tx, service)
   if (!snapshot) return false
   if (snapshot.renewal !== undefined) return isBeingRenewed(snapshot)
   if (!followsStoppedWriter(tx, service, task) || !(mayRenew(tx, snapshot) || mayNeedReturn(tx, snapshot))) return false
   tx.update('stackSnapshot', { ...snapshot, renewal: 'asked' })
   return true
 }
+
+/** The snapshot for which the service's new version has waited. */
+function findSnapshotBefore(tx: ReadTx, service: Service): StackSnapshot | undefined {
+  const stack = stackOf(service)
+  const newest = stack === undefined ? undefined : tx.get('stack', stack)?.revisions.at(-1)
+  if (stack === undefined || !newest || (newest.outcome !== 'running' && !isLeavingFailure(service))) return undefined
+  return listSnapshots(tx, stack).findLast(
+    (one) =>
+      one.cause === 'deployment' &&
+      one.state === 'kept' &&
+      revisionWaitingFor(one) === newest.number &&
+      (isOfFailureAction(one) ? isLeavingFailure(service) : newest.outcome === 'running'),
+  )
+}
+
+/** A failure action stays in the revision that it leaves. */
+const revisionWaitingFor = ({ beforeRevision, description }: StackSnapshot): number =>
+  beforeRevision || description.revision
 
 /** The other replicas of a service write on, and a member of a cluster must not stay away for longer. */
 function followsStoppedWriter(tx: ReadTx, service: Service, task: Task): boolean {
@@ -58,8 +71,9 @@ function followsStoppedWriter(tx: ReadTx, service: Service, task: Task): boolean
  * data can write through another one, as a migration does. So it is harmless only if it began while the data `wasAtRest`.
  */
 export function mayRenew(tx: ReadTx, snapshot: StackSnapshot, { wasAtRest = false } = {}): boolean {
-  const { stack, beforeRevision, description, meta } = snapshot
-  if (tx.get('stack', stack)?.revisions.at(-1)?.number !== beforeRevision || isUsedByRestore(tx, snapshot)) return false
+  const { stack, description, meta } = snapshot
+  const newest = tx.get('stack', stack)?.revisions.at(-1)?.number
+  if (newest !== revisionWaitingFor(snapshot) || isUsedByRestore(tx, snapshot)) return false
   return tx.servicesInStack(stack).every(({ id, spec, specVersion }) => {
     const earlier = description.objects.services.find(({ name }) => name === spec.name)
     const isChanged = !isOfVersion({ spec: spec.task }, earlier)

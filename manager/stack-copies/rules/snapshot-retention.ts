@@ -9,7 +9,15 @@ import type { SnapshotCause, StackSnapshot } from '#model/backups/stack-snapshot
 import { describeTime } from '#model/monitoring/problem-text.js'
 import { isWorkingDeployment, type StoredRevision } from '#model/stacks/stack-record.js'
 import { findDefaultSnapshot } from './snapshot-choice.js'
-import { isDropped, isFormer, isRegular, listAllSnapshots, listKeepers, listSnapshots } from './snapshots.js'
+import {
+  isDropped,
+  isFormer,
+  isOfFailureAction,
+  isRegular,
+  listAllSnapshots,
+  listKeepers,
+  listSnapshots,
+} from './snapshots.js'
 import type { ReadTx } from '../../store/store.js'
 
 const replacedMax = 100
@@ -52,9 +60,11 @@ function mayGo(tx: ReadTx, snapshot: StackSnapshot): boolean {
 /** After a rollback of the code, users may find that the data has to follow. So the rollback's snapshot spares that one. */
 function findAdvisedSnapshot(tx: ReadTx, stack: string): StackSnapshot | undefined {
   const newest = tx.get('stack', stack)?.revisions.findLast(({ isScaling }) => !isScaling)
-  return newest && (newest.cause === 'rollback' || isUndoActor(newest.actor))
-    ? findDefaultSnapshot(tx, stack)
-    : undefined
+  if (!newest) return undefined
+  const leavesIt = (one: StackSnapshot): boolean => isOfFailureAction(one) && one.description.revision >= newest.number
+  const hasGoneBack =
+    newest.cause === 'rollback' || isUndoActor(newest.actor) || listSnapshots(tx, stack).some(leavesIt)
+  return hasGoneBack ? findDefaultSnapshot(tx, stack) : undefined
 }
 
 /**

@@ -46,28 +46,35 @@ export function showProgress(tx: WriteTx, snapshot: StackSnapshot, progress: str
 }
 
 export function releaseWaiters(tx: WriteTx, snapshot: StackSnapshot): void {
-  updateWaiters(tx, snapshot, ({ startOrder, specVersion }) => ({
-    startOrder: { ...withoutHold(startOrder), ...(startOrder.startsAtOnce && { readyVersion: specVersion }) },
-  }))
+  updateWaiters(tx, snapshot, release)
 }
 
-/** Pauses the updates, which fails their revision. Their new tasks never start. */
+const release = ({ startOrder, specVersion }: Waiter): Pick<Service, 'startOrder'> => ({
+  startOrder: { ...withoutHold(startOrder), ...(startOrder.startsAtOnce && { readyVersion: specVersion }) },
+})
+
+/** Whether the leader takes a failed update of the service back. */
+export const isLeavingFailure = ({ updateStatus }: Service): boolean =>
+  updateStatus?.state === UpdateState.rollbackStarted && updateStatus.rollbackReason !== undefined
+
+/** Pauses the updates, which fails their revision. Their new tasks never start. An automatic rollback goes on. */
 export function failWaiters(tx: WriteTx, snapshot: StackSnapshot, error: string): void {
   const detail = `no snapshot of the data could be taken: ${error}. The data is untouched. ${adviseRollback(tx, snapshot) ?? optOutRemedy}`
   const cause: Failure = { kind: 'obstacle', detail }
-  updateWaiters(tx, snapshot, (service) => ({
+  const pause = (service: Waiter): Pick<Service, 'startOrder' | 'updateStatus'> => ({
     startOrder: { ...service.startOrder, waitsFor: detail, failure: cause },
     updateStatus: {
       state: UpdateState.paused,
       startedAtMs: service.updateStatus?.startedAtMs ?? snapshot.description.timeMs,
       ...messageFields({ kind: 'update-paused', cause }),
     },
-  }))
+  })
+  updateWaiters(tx, snapshot, (service) => (isLeavingFailure(service) ? release(service) : pause(service)))
 }
 
 /** A rollback that is simply repeated would take the failed one back, so the advice names the revision. */
 function adviseRollback(tx: ReadTx, { stack }: StackSnapshot): string | undefined {
-  const waiter = listWaiters(tx, stack).find(({ startOrder }) => startOrder.startsAtOnce)
+  const waiter = listWaiters(tx, stack).find((one) => one.startOrder.startsAtOnce && !isLeavingFailure(one))
   const revisions = tx.get('stack', stack)?.revisions ?? []
   const hasVersion = ({ number }: StoredRevision): boolean =>
     hasGoneBackTo(waiter?.spec, objectsAt(tx, stack, 'service', number).get(waiter?.spec.name ?? '')?.service)

@@ -35,6 +35,14 @@ export function listAllSnapshots(tx: ReadTx, stack: string): StackSnapshot[] {
     .sort((a, b) => a.description.timeMs - b.description.timeMs || a.beforeRevision - b.beforeRevision)
 }
 
+/** The snapshot that is being taken for the stack's new versions. */
+export const findAwaitedSnapshot = (tx: ReadTx, stack: string): StackSnapshot | undefined =>
+  listSnapshots(tx, stack).find(({ cause, state }) => cause === 'deployment' && state === 'taking')
+
+/** Whether it is from before the rollback by a service's failure action, which makes no revision. */
+export const isOfFailureAction = ({ cause, beforeRevision }: StackSnapshot): boolean =>
+  cause === 'deployment' && beforeRevision === 0
+
 type Host = Pick<SavedGroup, 'nodeId' | 'nodeName'>
 
 const listDistinct = (places: readonly Host[]): Host[] => [

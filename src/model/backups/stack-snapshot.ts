@@ -35,7 +35,7 @@ export interface StackSnapshot {
   stack: string
   cause: SnapshotCause
   actor: Actor
-  /** The revision before which it was taken. It is 0 unless that is a deployment or a restore. */
+  /** The revision before which it was taken. It is 0 unless that is a deployment or a restore: a failure action makes none. */
   beforeRevision: number
   state: SnapshotState
   /** Why it has failed or is gone, or what it waits for. */

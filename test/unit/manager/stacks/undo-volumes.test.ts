@@ -5,6 +5,7 @@ import { maintenanceRowOf } from '#manager/stacks/rules/maintenance.js'
 import { listSnapshots } from '#manager/stack-copies/rules/snapshots.js'
 import type { BackupJobKind } from '#model/backups/backup-jobs.js'
 import { writtenDataOf } from '#model/data/task-data.js'
+import { defaultUpdateConfig } from '#model/defaults.js'
 import { questions } from '#model/questions/questions.js'
 import { EndpointMode, PublishMode, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
@@ -98,6 +99,18 @@ describe('the volumes of a version that never became ready', () => {
       assert.deepEqual(shop.manager.running(shop.service('web').id), web)
       assert.equal(shop.store.view().get('stackRestore', 'shop')?.phase, 'done')
     })
+
+  it("go back although another service's failure action takes a snapshot at that time", async () => {
+    const update = { ...defaultUpdateConfig, failureAction: 'rollback' } as const
+    await using shop = await start([withData('db', 'db:1'), withData('web', 'web:1', { update })])
+    const copy = Promise.withResolvers<undefined>()
+    shop.hooks.finishKeep = async () => (shop.service('web').updateStatus?.rollbackReason ? copy.promise : undefined)
+    await shop.deploy({ services: [withData('db', 'slow'), withData('web', 'bad', { update })] })
+    copy.resolve(undefined)
+    await shop.settle()
+    assert.deepEqual([shop.running('db'), shop.running('web')], [['db:1'], ['web:1']])
+    assert.equal(shop.disk.get('shop_db'), 'db:1 saved db:1')
+  })
 
   it('leave the other data alone, with its site, and the advice names the moment of that', async () => {
     await using shop = await start(first)

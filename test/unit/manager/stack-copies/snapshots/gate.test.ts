@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { conflict, unavailable } from '#base/errors.js'
 import { listExpendable } from '#manager/stack-copies/rules/snapshot-retention.js'
 import { dropSnapshot } from '#manager/stack-copies/rules/snapshots.js'
+import { defaultUpdateConfig } from '#model/defaults.js'
 import { encodeChangePlan } from '#model/stacks/change-plan.js'
 import { deferForApproval } from '#model/stacks/checkout.js'
 import { TaskState } from '#model/task-state.js'
@@ -178,6 +179,24 @@ describe('the snapshot before a revision', () => {
         assert.deepEqual([world.states(), world.running('web')], [['2 kept', '3 kept'], ['app:1']])
         assert.deepEqual([world.migrations.size, world.outcomes()?.at(-1)?.endsWith('completed')], [runs, true])
       })
+
+    it('is taken if one replica has written its data in the other version, and the rest has not', async () => {
+      const replicas = (image: string) => [
+        withData('web', image, { mode: { kind: 'replicated', replicas: 2 }, update }),
+      ]
+      const update = { ...defaultUpdateConfig, failureAction: 'pause' } as const
+      await using world = await startWorld(replicas('app:1'))
+      await world.deploy({ services: replicas('bad:2') })
+      assert.deepEqual([world.states(), world.running('web')], [['2 kept'], ['app:1']])
+      await world.deployPlan({ services: replicas('app:1'), rolledBackServices: ['shop_web'] })
+      assert.deepEqual(
+        [world.states(), world.running('web')],
+        [
+          ['2 kept', '3 kept'],
+          ['app:1', 'app:1'],
+        ],
+      )
+    })
 
     it('runs no pre_start afterwards', async () => {
       await using world = await startSecond(risks['a pre_start'])
