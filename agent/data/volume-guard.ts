@@ -2,6 +2,7 @@ import { messageOf, unavailable } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import { vanishedRemedy } from '#engine/volume/volume-contents.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
+import { needsExistingVolume } from '#model/data/external-volumes.js'
 import { localVolumesOf, type VolumeUser } from '#model/data/local-volumes.js'
 import type { KnownVolume, MissingVolume, VolumeQuery, VolumeReport } from '#model/data/volume-location.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
@@ -27,7 +28,7 @@ export class VolumeGuard implements Disposable {
     const { contents } = this.deps.volumes
     const isFresh = volumePolicyOf(task.serviceAnnotations) === 'fresh'
     for (const { name } of localVolumesOf(task)) {
-      const obstacle = isFresh ? undefined : await this.examine(name)
+      const obstacle = isFresh ? undefined : await this.examine(name, needsExistingVolume(task, name))
       if (obstacle !== undefined) return obstacle
       // A volume that is measured is more than a cache: another service keeps data in it, or it has copies.
       if (isFresh && !contents.isMeasured(name) && (await contents.hasVanished(name))) await contents.confirm(name)
@@ -53,7 +54,7 @@ export class VolumeGuard implements Disposable {
     this.stopping.abort(unavailable('the daemon is stopping'))
   }
 
-  private async examine(name: string): Promise<Failure | undefined> {
+  private async examine(name: string, isExternal: boolean): Promise<Failure | undefined> {
     const { volumes, reportMissing } = this.deps
     const { contents } = volumes
     if (!volumes.has(name) && !volumes.lockOf(name)) {
@@ -65,6 +66,12 @@ export class VolumeGuard implements Disposable {
             kind: 'obstacle',
             detail: `its volume ${name} is a share on ${shareNode}, and this node lacks it`,
             remedy: `Run "skep volume create ${name}" on this node, with the driver and options that it has there`,
+          }
+        else if (isExternal)
+          return {
+            kind: 'obstacle',
+            detail: `its volume ${name} is external, and this node lacks it`,
+            remedy: `Run "skep volume create ${name}" on this node, or constrain the service to a node that has it`,
           }
       } catch (thrown) {
         return {

@@ -66,11 +66,14 @@ export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest, 
     surveyVolumes(deps, [...created, ...updated].map(asMarked), isTakeover, Object.keys(request.filledVolumes ?? {})),
     warnOfHeldPorts(deps, request.services, actor, isTakeover ? stack : undefined),
   ])
+  // Going back is the way out of trouble, and the tasks of a takeover have their node already.
+  const mayLackVolumes = isTakeover || rollbackTo !== undefined || Boolean(request.rolledBackServices?.length)
   return {
     request: given.returnsData ? { ...request, returnsData: true } : request,
     portWarnings,
     newServiceIds: new Map(created.map(({ id, spec }) => [spec.name, id])),
     ...survey,
+    ...(mayLackVolumes && { missingVolumes: [] }),
     presentVolumes: [...locateFilledVolumes(view, request, [...created, ...updated]), ...survey.presentVolumes],
   }
 }

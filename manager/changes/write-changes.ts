@@ -119,6 +119,8 @@ export function* writeChanges(
   const obstacle = stack === undefined || rollback ? undefined : findObstacle(tx, stack, origin.actor)
   const outcome = yield* writer.write()
   if (obstacle !== undefined) outcome.errors.unshift(obstacle)
+  // A deployer learns nothing about a volume that the admission has refused.
+  if (outcome.errors.length === 0) outcome.errors.push(...deployment.missingVolumes)
   if (outcome.errors.length > 0) return { ...outcome, ...remarks }
   // A restore has a plan of its own.
   const risks = origin.isRestore ? [] : listRisks(tx, describeAsked({ ...deployment, request }, outcome, origin))

@@ -1,12 +1,13 @@
 import { listSome } from '#base/list-some.js'
 import type { WrittenService } from '#model/control.js'
 import { withScaledReplicas } from '#model/services/autoscale.js'
+import { needsExistingVolume } from '#model/data/external-volumes.js'
 import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { listShippedVolumes } from '#model/images/shipped-volume.js'
-import { nodeName, type Node } from '#model/node.js'
+import { Availability, nodeName, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { limited } from '#model/settings/warnings.js'
 import { isPlaced } from '#model/task.js'
@@ -30,6 +31,7 @@ interface Use {
   nodes: Node[]
   /** Whether the swarm knows the volume, and leads the task to it. */
   hasHome: boolean
+  isExternal: boolean
 }
 
 const namedNodesMax = 5
@@ -40,6 +42,8 @@ export interface VolumeSurvey {
   presentVolumes: readonly PresentVolume[]
   /** The names of the services with a volume that will start empty. */
   startingEmpty: readonly string[]
+  /** A sentence for each external volume that a node for its task lacks. That node would hold the task back. */
+  missingVolumes: readonly string[]
   /** The names of the volumes that no node has ever had. The notices are about these. */
   newVolumes: readonly string[]
   /**
@@ -54,6 +58,7 @@ export interface VolumeSurvey {
 export const emptySurvey: VolumeSurvey = {
   presentVolumes: [],
   startingEmpty: [],
+  missingVolumes: [],
   newVolumes: [],
   passingRemarks: [],
   remarks: new Map(),
@@ -122,7 +127,8 @@ async function findEmptyVolumes(
   const passingRemarks = unsettled
     .filter((use) => isUnknown(view, use, found) || isRemovedVolume(view, use) || isOwnOnEachNode(use))
     .flatMap((use) => describeUse(view, use, found) ?? [])
-  return { presentVolumes: present, startingEmpty, newVolumes, passingRemarks, remarks }
+  const missingVolumes = unsettled.flatMap((use) => describeMissing(view, use, found) ?? [])
+  return { presentVolumes: present, startingEmpty, missingVolumes, newVolumes, passingRemarks, remarks }
 }
 
 /** Replaces the notices, which come for each volume and each service that mounts it, with one note. */
@@ -158,7 +164,8 @@ function findUses(view: ReadTx, service: WantedService): Use[] {
       allowed ??= view.list('node').filter(({ id }) => volumeHomes.allows(task, id))
       const nodes = allowed.filter(({ id }) => id === (nodeId ?? id))
       // Otherwise the task waits for a node, which other warnings say.
-      if (nodes.length > 0 || nodeId === undefined) uses.push({ service, volume, nodes, hasHome: home !== undefined })
+      if (nodes.length === 0 && nodeId !== undefined) continue
+      uses.push({ service, volume, nodes, hasHome: home !== undefined, isExternal: needsExistingVolume(task, volume) })
     }
   }
   return uses
@@ -218,6 +225,25 @@ function describeUse(view: ReadTx, use: Use, found: VolumesByNode): string | und
   if (lacking.length === 0) return undefined
   const where = lacking.length === nodes.length ? '' : ` if its task goes to ${listNodes(lacking)}`
   return `${subject} starts empty${where}, though there is one of that name on ${listNodes(holders)}: to use that data, constrain the service to its node`
+}
+
+/** A volume that has vanished has a remedy of its own. */
+function describeMissing(view: ReadTx, use: Use, found: VolumesByNode): string | undefined {
+  const { service, volume, nodes, isExternal } = use
+  const lacking = nodes.filter(
+    (node) =>
+      found.get(node)?.has(volume) === false &&
+      node.spec.availability === Availability.active &&
+      !hasVanished(view, node.id, volume),
+  )
+  if (!isExternal || lacking.length === 0) return undefined
+  const holders = [...found].flatMap(([node, names]) => (names.has(volume) ? node : []))
+  const create = `"skep volume create ${volume}" there`
+  const remedy =
+    holders.length === 0
+      ? `Check its name, or run ${create}`
+      : `Run ${create}, or constrain the service to ${listNodes(holders)}`
+  return `the external volume ${volume} of ${service.spec.name} is missing on ${listNodes(lacking)}. ${remedy}`
 }
 
 function listNodes(nodes: readonly Node[]): string {

@@ -3,6 +3,7 @@ import { sharedNetworkLabel } from '#model/containers/shared-namespaces.js'
 import { baseImagesLabel } from '#model/images/base-images.js'
 import { pulledImageLabel } from '#model/images/pulled-image.js'
 import { volumesFromLabel } from '#model/data/default-volumes.js'
+import { externalVolumesLabel } from '#model/data/external-volumes.js'
 import { httpLabel, httpRoutesOf } from '#model/http/http-route.js'
 import type { Carrier } from '#model/settings/setting.js'
 import { findSetting } from '#model/settings/settings.js'
@@ -77,6 +78,8 @@ export function labelsOn(carrier?: Carrier): Rule<Record<string, string>> {
         return { ...allow('NetworkDriver', 'bridge'), hint: 'A network with "driver: overlay" does not need this' }
       // They only lead later deployments to mounts, which have their own rules.
       if ([projectPathsLabel, replacedPathLabel, volumesFromLabel].includes(label)) return []
+      // It only keeps a volume from being created.
+      if (label === externalVolumesLabel) return []
       // The deployment or build that takes these images needs the grants for them.
       if (label === pulledImageLabel || label === baseImagesLabel) return []
       // They publish nothing, and only have the service's own tasks asked.

@@ -35,6 +35,7 @@ import { PathPlan } from './paths/path-plan.js'
 import { checkPresentObjects } from './present-objects.js'
 import { checkGrantsBeforeBuilds } from './refusals.js'
 import { findFormerRouteOwners } from './routes.js'
+import { withExternalVolumeLabels } from './external-volumes.js'
 import { inStartOrder } from './service-order.js'
 import { serviceSpec } from './service.js'
 import { describeMovedTags, settleImages, type ResolveOptions, type Target } from './settle-images.js'
@@ -104,7 +105,7 @@ export async function prepareStack(
     context.stderr.write(`WARNING: ${sentence}\n`)
   const named = withImageNames(
     options.hasDefaults
-      ? withSharedDefaultVolumes(withEmptyEntrypoints(withoutRefusals(written).file), stack)
+      ? withExternalVolumeLabels(withSharedDefaultVolumes(withEmptyEntrypoints(withoutRefusals(written).file), stack))
       : written,
     stack,
   )

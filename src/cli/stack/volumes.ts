@@ -29,7 +29,7 @@ export function mountsOf(key: string, service: Service, scope: VolumeScope): Mou
  * The volumes of a service with the volumes of the services in `volumes_from`, as if the file named them in both.
  * Throws `invalid` for a volume without a name, which belongs to one task.
  */
-function volumesOf(
+export function volumesOf(
   key: string,
   { volumes = [], volumes_from: others = [] }: Service,
   services: Readonly<Record<string, Service>>,

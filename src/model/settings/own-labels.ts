@@ -1,6 +1,7 @@
 import type { DeclaredLabel } from './setting.js'
 import { sharedNetworkLabel } from '../containers/shared-namespaces.js'
 import { volumesFromLabel } from '../data/default-volumes.js'
+import { externalVolumesLabel } from '../data/external-volumes.js'
 import { createdByLabel } from '../data/inventory.js'
 import {
   changedLaterLabel,
@@ -77,6 +78,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
   own(pulledImageLabel, 'service', 'the images that were pulled for the next deployment'),
   own(sharedNetworkLabel, 'service', 'other services join its network'),
   own(volumesFromLabel, 'service', 'the services in its `volumes_from`'),
+  own(externalVolumesLabel, 'service', 'the volumes that its file calls `external`'),
   own(sealedRoutesLabel, 'service', 'the routes under which the tasks of a sealed copy are asked for pages'),
   own(sealedPortsLabel, 'service', 'the published ports at which the tasks of a sealed copy are asked'),
   own(notAttachableLabel, 'network', 'its file says `attachable: false`'),

@@ -79,6 +79,17 @@ describe("the guard of a task's volumes", () => {
     assert.equal(await findObstacle(), '')
   })
 
+  it('creates no volume that the file calls external, unless it is a cache', async () => {
+    await volumes.remove(name, false)
+    recorded = undefined
+    const labels = { 'skep.external-volumes': `other,${name}` }
+    assert.match(await findObstacle(labels), /volume pg-wal is external, and this node lacks it.*volume create/)
+    assert.equal(await findObstacle({ ...labels, 'skep.volume-policy': 'fresh' }), '')
+    assert.equal(await findObstacle({ 'skep.external-volumes': 'other' }), '')
+    await volumes.ensure({ name })
+    assert.equal(await findObstacle(labels), '')
+  })
+
   for (const path of ['volumes', `volumes/${name}`, `volumes/${name}/_data`])
     it(`holds tasks and copies back, but no other container, while the disk at ${path} is not mounted`, async () => {
       takeAway(path)

@@ -439,6 +439,24 @@ describe('a service with a local volume', () => {
       assert.deepEqual(nodesOf('db'), ['n3', 'n3', 'n1'])
     })
 
+    it('is refused if a node for its task lacks a volume that its file calls external', async () => {
+      await haveVolumes({ n1: ['data', 'twice'], n2: ['other', 'twice'], n3: [] })
+      const plan = async (source: string, settings: Settings = {}): Promise<string> => {
+        const labels = { 'skep.external-volumes': source, ...settings.labels }
+        const services = [withVolume('db', { ...settings, source, labels })]
+        return (
+          await control.plan({ secrets: [], configs: [], networks: [], removedServices: [], services })
+        ).errors.join()
+      }
+      assert.match(await plan('typo'), /external volume typo of db is missing on n1, n2, n3\. Check its name/)
+      assert.match(await plan('twice'), /missing on n3\. .*or constrain the service to n1, n2$/)
+      assert.deepEqual([await plan('data'), await plan('twice', { on: 'n2' }), await plan('typo', fresh)], ['', '', ''])
+      await setAvailability('n3', 'drain')
+      assert.equal(await plan('twice'), '')
+      await deploy('db')
+      assert.match(await plan('other'), /other of db is missing on n1\. .*constrain the service to n2$/)
+    })
+
     it('says in plans and updates which volumes will start empty', async () => {
       const present = { n1: ['data', 'twice'], n2: ['other', 'twice'], n3: [] }
       await haveVolumes(present)

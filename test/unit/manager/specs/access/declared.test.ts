@@ -7,6 +7,7 @@ import { serviceRule } from '#manager/specs/access/service-rules.js'
 import { allowableFields } from '#model/access/grant.js'
 import { sharedNetworkLabel } from '#model/containers/shared-namespaces.js'
 import { volumesFromLabel } from '#model/data/default-volumes.js'
+import { externalVolumesLabel } from '#model/data/external-volumes.js'
 import { baseImagesLabel } from '#model/images/base-images.js'
 import { pulledImageLabel } from '#model/images/pulled-image.js'
 import type { Fields } from '#model/schema/message.js'
@@ -52,6 +53,8 @@ describe('the access of deployers', () => {
       replacedPathLabel,
       sharedNetworkLabel,
       volumesFromLabel,
+      // It only keeps a volume from being created.
+      externalVolumesLabel,
       // The deployment or build that takes these images needs the grants for them.
       baseImagesLabel,
       pulledImageLabel,
