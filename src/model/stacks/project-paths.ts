@@ -30,9 +30,29 @@ export function answeredDataOf(labels: Readonly<Record<string, string>> | undefi
   }
 }
 
-export function projectPathsText(paths: ReadonlyMap<string, string>, data: readonly string[] = []): string {
-  const byTarget = Object.fromEntries([...paths].sort(([a], [b]) => (a < b ? -1 : 1)))
-  return JSON.stringify({ ...byTarget, ...(data.length > 0 && { data: data.toSorted() }) })
+/** The digest of the files with which a path's volume has begun. They are an object under the key `digests`. */
+export function firstDigestOf(labels: Readonly<Record<string, string>> | undefined, path: string): string | undefined {
+  try {
+    const { digests } = JSON.parse(labels?.[projectPathsLabel] ?? '{}') as { digests?: Record<string, unknown> }
+    const digest = digests?.[path]
+    return typeof digest === 'string' ? digest : undefined
+  } catch {
+    return undefined
+  }
+}
+
+export function projectPathsText(
+  paths: ReadonlyMap<string, string>,
+  data: readonly string[] = [],
+  digests: ReadonlyMap<string, string> = new Map(),
+): string {
+  const toObject = (map: ReadonlyMap<string, string>) =>
+    Object.fromEntries([...map].sort(([a], [b]) => (a < b ? -1 : 1)))
+  return JSON.stringify({
+    ...toObject(paths),
+    ...(data.length > 0 && { data: data.toSorted() }),
+    ...(digests.size > 0 && { digests: toObject(digests) }),
+  })
 }
 
 /** Whether the absolute path could be the project's path in some clone, whose directory is unknown. */

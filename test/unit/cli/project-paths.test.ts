@@ -386,7 +386,9 @@ describe("the paths of a stack's project", () => {
 
     it('ask once about files that git does not have, if they have changed since their volume was made', async () => {
       track(['.gitignore', 'dist'], 'dist/a')
+      // An earlier release has made the volume, so only the times can tell.
       ;(await place(['./dist:/a'])).deploy()
+      Object.assign(present[0]?.Spec?.Labels ?? assert.fail(), { 'skep.project-paths': '{"/a":"./dist"}' })
       const held = { Name: 'shop_dist', Node: 'h1', Path: './dist/', IsUnusedCopy: false }
       data.Volumes = [{ ...held, CreatedAt: '2200-01-01T00:00:00Z' }]
       assert.deepEqual(await mounts(['./dist:/a']), ['shop_dist'])
@@ -406,6 +408,28 @@ describe("the paths of a stack's project", () => {
         assert.deepEqual(await mounts(['./dist:/a']), [mount])
       }
     })
+
+    for (const [what, names] of Object.entries({ 'other files': ['dist/css/a'], 'no files': ['dist/'] }))
+      it(`ask about files of any age if their volume has got ${what}`, async () => {
+        track(['.gitignore', 'dist'], ...names)
+        ;(await place(['./dist:/a'])).deploy()
+        const [first, held] = [present, { Name: 'shop_dist', Node: 'h1', Path: './dist/', IsUnusedCopy: false }]
+        // Another clone has the same files, with later times.
+        data.Volumes = [{ ...held, CreatedAt: '2000-01-01T00:00:00Z' }]
+        write(...names)
+        ;(await place(['./dist:/a'])).deploy()
+        rmSync(at('dist'), { recursive: true })
+        ;(await place(['./dist:/a'])).deploy()
+        assert.deepEqual(present, first)
+        data.Volumes = [{ ...held, CreatedAt: '2200-01-01T00:00:00Z' }]
+        write(['dist/css/a', 'y'])
+        await assert.rejects(
+          place(['./dist:/a']),
+          /\.\/dist is: it has other files here than the volume shop_dist has got/,
+        )
+        ;(await place(['./dist:/a'], { answer: 'volume' })).deploy()
+        assert.deepEqual(await mounts(['./dist:/a']), ['shop_dist'])
+      })
 
     it('become writable although they were deployed read-only, and follow a change of ":ro"', async () => {
       track('a/a', 'b/a')

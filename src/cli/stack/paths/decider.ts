@@ -10,6 +10,7 @@ import { askForKind, refuseDoubts, type OpenPath } from './ask.js'
 import { realPathOf } from './bound-paths.js'
 import { hasChangedSince, measureSkewMs } from './changed-here.js'
 import { classify, holdsDatabase, isMissingFile, missingFile, type Doubt, type Mistake } from './classify.js'
+import { differsFromDigest, digestContents } from './content-digest.js'
 import type { DeployedPath, DeployedPaths } from './deployed-paths.js'
 import { isSettingsDirectory } from './file-names.js'
 import type { GitState, GitView } from './git-view.js'
@@ -73,6 +74,7 @@ export class Decider {
         ...result,
         isNew: before?.kind !== result.kind || volumeIn(before)?.name !== result.volume?.name,
         isAnsweredData: isAnswered && result.kind === 'volume',
+        firstDigest: isAnswered ? undefined : await this.findFirstDigest(result, before),
         isNewlyChosen: before?.kind === 'volume' && (isAnswered || this.findSetting(path) === 'ship'),
       })
   }
@@ -118,7 +120,7 @@ export class Decider {
       'kind' in usual && usual.kind === kind ? usual : { kind, reason: 'as deployed before' }
     if (before && (before.kind !== 'volume' || before.isAnswered)) return asBefore(before.kind)
     const volume = before?.volume ?? this.volumes.findLeft(path, { isExact: true })
-    if (volume) return (await this.reconsider(path, state, volume)) ?? asBefore('volume')
+    if (volume) return (await this.reconsider(path, state, volume, firstDigestIn(before))) ?? asBefore('volume')
     if (deployed.findLeftDirectory(path, data) && !(isShipped && isOnlyRead(path, state)))
       return { kind: 'host', reason: 'its data is there' }
     if (above && above.kind !== 'ship' && state !== 'tracked')
@@ -137,6 +139,7 @@ export class Decider {
     path: BoundPath,
     state: GitState,
     { name }: PathVolume,
+    firstDigest: string | undefined,
   ): Promise<Decision | Doubt | undefined> {
     if (path.place !== 'project' || path.contents !== 'files' || holdsDatabase(path)) return undefined
     if (state === 'tracked') return { kind: 'ship', reason: 'in git' }
@@ -145,9 +148,27 @@ export class Decider {
       Name === name && CreatedAt && !IsUnusedCopy ? Date.parse(CreatedAt) : [],
     )
     if (times.length === 0 || this.findAbove(path)?.kind === 'volume') return undefined
+    if (firstDigest !== undefined) {
+      if (!(await differsFromDigest(path, firstDigest))) return undefined
+      return { doubt: `it has other files here than the volume ${name} has got`, kinds: ['volume', 'ship'] }
+    }
+    // An earlier release has made the volume, or the digest has gone with its services.
     this.skewMs ??= measureSkewMs(this.context)
     if (!hasChangedSince(path.real, Math.min(...times) + (await this.skewMs))) return undefined
     return { doubt: `it has changed here since it became the volume ${name}`, kinds: ['volume', 'ship'] }
+  }
+
+  /** The deployment that fills a volume takes the digest, and the later ones pass it on. */
+  private async findFirstDigest(path: ProjectPath, before: DeployedPath | undefined): Promise<string | undefined> {
+    const { kind, place, found, written, volume } = path
+    if (kind !== 'volume' || place !== 'project' || found === 'file' || volume?.replaces !== `${written}/`)
+      return undefined
+    if (holdsDatabase(path) || this.findSetting(path)) return undefined
+    const { Volumes: volumes, Unasked: unasked } = this.facts.data
+    const known = volumes.filter(({ Name }) => Name === volume.name)
+    const isFilled =
+      known.length > 0 ? known.some(({ IsUnusedCopy }) => !IsUnusedCopy) : unasked.length > 0 && volumeIn(before)
+    return isFilled ? firstDigestIn(before) : digestContents(path)
   }
 
   /** Data takes along what is in its directory. A directory that is shipped may have data in it. */
@@ -238,6 +259,9 @@ export class Decider {
 
 const volumeIn = (path: DeployedPath | undefined): PathVolume | undefined =>
   path?.kind === 'host' ? undefined : path?.volume
+
+const firstDigestIn = (path: DeployedPath | undefined): string | undefined =>
+  path?.kind === 'volume' ? path.firstDigest : undefined
 
 const isInHome = ({ place, written }: BoundPath): boolean => place === 'host' && written.startsWith('~')
 

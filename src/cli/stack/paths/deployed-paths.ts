@@ -4,6 +4,7 @@ import type { ServiceMount } from '#model/engine-api/swarm.js'
 import { hiddenTargetOf } from '#model/images/shipped-volume.js'
 import {
   answeredDataOf,
+  firstDigestOf,
   mayBeInClone,
   projectPathsOf,
   replacedPathLabel,
@@ -16,7 +17,7 @@ import type { BoundPath, PathVolume } from './project-path.js'
 
 export type DeployedPath =
   | { kind: 'ship'; id: string | undefined; volume?: PathVolume; hasWriter?: boolean }
-  | { kind: 'volume'; volume: PathVolume; hasWriter: boolean; isAnswered: boolean }
+  | { kind: 'volume'; volume: PathVolume; hasWriter: boolean; isAnswered: boolean; firstDigest: string | undefined }
   /** A bind is `undecided` if a project, or a deployment without the defaults, has made it. */
   | { kind: 'host'; source: string; isUndecided: boolean; serviceId?: string | undefined }
 
@@ -29,6 +30,7 @@ interface DeployedMount {
   /** For a volume, the mount of the files that are shipped into it. */
   files?: ServiceMount | undefined
   isAnswered?: boolean
+  firstDigest?: string | undefined
 }
 
 const shippedIdOf = ({ ImageOptions }: ServiceMount): string | undefined =>
@@ -51,7 +53,8 @@ export class DeployedPaths {
         const written = paths.get(cleanPath(mount.Target ?? ''))
         const files = mounts.find(({ Target }) => Target === hiddenTargetOf(mount.Target ?? ''))
         const service = shortName(stack, spec?.Name ?? '')
-        return { service, serviceId, mount, written, files, isAnswered: answered.includes(written) }
+        const firstDigest = written && firstDigestOf(spec?.Labels, written)
+        return { service, serviceId, mount, written, files, isAnswered: answered.includes(written), firstDigest }
       })
     })
     const ofProject = (project?.containers ?? []).flatMap(({ service, summary }) =>
@@ -86,9 +89,10 @@ export class DeployedPaths {
     if (type !== 'volume' || replaces === undefined) return undefined
     const volume = { name: source, subpath: options?.Subpath ?? '', replaces }
     const hasWriter = [found, ...own].some(({ mount }) => !mount.ReadOnly)
+    const firstDigest = own.find((one) => one.firstDigest)?.firstDigest
     return found.files
       ? { kind: 'ship', id: shippedIdOf(found.files), volume, hasWriter }
-      : { kind: 'volume', volume, hasWriter, isAnswered: own.some(({ isAnswered }) => isAnswered) }
+      : { kind: 'volume', volume, hasWriter, isAnswered: own.some(({ isAnswered }) => isAnswered), firstDigest }
   }
 
   /** The directory that a removed service of the stack has left on a node. */

@@ -53,10 +53,10 @@ function withPathMounts(file: StackFile, paths: readonly ProjectPath[]): StackFi
     const written = new Map(listWritten(key))
     // Even an empty label tells the leader that a bind is meant as it is.
     if (written.size === 0 && !volumes.some(({ type }) => type === 'bind')) return [key, service]
-    const data = paths.flatMap((path) =>
-      path.isAnsweredData && [...written.values()].includes(path.written) ? path.written : [],
-    )
-    const labels = { ...service.deploy?.labels, [projectPathsLabel]: projectPathsText(written, data) }
+    const mounted = paths.filter((path) => [...written.values()].includes(path.written))
+    const data = mounted.flatMap((path) => (path.isAnsweredData ? path.written : []))
+    const digests = new Map(mounted.flatMap((path) => (path.firstDigest ? [[path.written, path.firstDigest]] : [])))
+    const labels = { ...service.deploy?.labels, [projectPathsLabel]: projectPathsText(written, data, digests) }
     return [key, { ...service, volumes, deploy: { ...service.deploy, labels } }]
   })
   const volumes = paths.flatMap(({ volume }) => (volume ? [[keyOf(volume.name), { name: volume.name }] as const] : []))

@@ -54,6 +54,8 @@ export interface ProjectPath extends BoundPath, Decision {
   isNew?: boolean
   /** The user has said at a terminal that it is data. */
   isAnsweredData?: boolean
+  /** The `digestContents` of the files with which its volume has begun, if it may still turn out to be no data. */
+  firstDigest?: string | undefined
   /** The user has just said that the files here belong into a volume that has had no shipped ones. */
   isNewlyChosen?: boolean
   /** For a shipped directory, the services that may write to it, also through a directory above it. */
