@@ -281,7 +281,7 @@ export class ContainerController implements Controller {
   }
 
   async remove(): Promise<void> {
-    const cachePaths = isRun(this.task) ? ['/'] : listCachePaths(this.task.serviceAnnotations)
+    const cachePaths = listCachePaths(this.task.serviceAnnotations)
     await ignoreErrors(
       ['notFound'],
       this.deps.engine.remove(this.id ?? this.name, {
@@ -289,6 +289,7 @@ export class ContainerController implements Controller {
         volumes: true,
         link: false,
         ...(cachePaths.length > 0 && { cachePaths }),
+        ...(isRun(this.task) && { runOf: this.task.serviceAnnotations.name }),
       }),
     )
     await this.deps.files.remove(this.task.id)

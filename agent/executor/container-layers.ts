@@ -1,7 +1,7 @@
 /*
  * The writable layers of this node's containers as data. The layer of a task outlives its container as a kept set, and a
  * restored one waits in such a set for its replica. Outside stacks, which alone have moments, a layer is in the bin.
- * A rename leads in and out.
+ * So is that of a run, which no successor takes. A rename leads in and out.
  */
 import { realpath, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
@@ -30,6 +30,7 @@ import {
 } from '#model/backups/layer-source.js'
 import { removalKeptForMs, snapshotKeptForMs } from '#model/backups/stack-snapshot.js'
 import { removedIdOf } from '#model/data/removed-volume.js'
+import { defaults } from '#model/defaults.js'
 import { isThrowawayName } from '#model/stacks/stack-seal.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { syncFolder } from '#sys/atomic-file.js'
@@ -125,13 +126,14 @@ export class ContainerLayers implements LayerKeeper {
   }
 
   /** Never rejects, because a removal has to work on a full disk too. */
-  async keep(container: Container, cachePaths: readonly string[]): Promise<void> {
+  async keep(container: Container, cachePaths: readonly string[], runOf?: string): Promise<void> {
     const { rootfs, log } = this.deps
     try {
       const [layer, found, stack] = [describeOrigin(container), this.findOf(container), stackOf(container)]
       if (!found || isThrowawayName(stack) || this.purged.has(container) || this.findKept(container.id)) return
       if (!found.hasFiles(cachePaths)) return
-      if (!layer) return await this.moveToBin(container, found)
+      if (runOf !== undefined) return await this.keepRun(container, runOf, [...found.mountPaths, ...cachePaths])
+      if (!layer) return await this.moveToBin(container, container.record.name, found.mountPaths)
       const upper = await rootfs.release(container.id)
       for (const path of cachePaths) await removeWithin(upper, path)
       const name = layerNameOf(`${layer.service}.${layer.slot}`)
@@ -217,16 +219,33 @@ export class ContainerLayers implements LayerKeeper {
     return this.deps.kept.takeFolder(set, source, (content) => moveTree(folder, content, this.deps.environment))
   }
 
-  /** No successor asks for the files of a container outside services, so they come back as a volume of their own. */
-  private async moveToBin({ id, record, isTemporary }: Container, { mountPaths }: FoundLayer): Promise<void> {
+  /** A job may run each minute, so the bin has only as many of its runs as a task history has by default. */
+  private async keepRun(container: Container, service: string, leftOut: readonly string[]): Promise<void> {
+    const { kept, clock } = this.deps
+    const [owner, stack] = [`${service}.run`, stackOf(container)]
+    // The ended tasks of a service are removed in any order.
+    const timeMs = container.record.state.finishedMs || clock.nowMs()
+    await this.moveToBin(container, owner, leftOut, { stack, timeMs, isRun: true })
+    const name = volumeNameOfLayer(layerNameOf(owner))
+    const runs = kept.listAll().filter((set) => set.isRun && set.stack === stack && set.sources[0]?.name === name)
+    for (const { id } of runs.slice(0, -defaults.taskHistoryRetentionLimit)) if (!kept.isHeld(id)) await kept.drop(id)
+  }
+
+  /** No successor asks for these files, so they come back as a volume of their own. */
+  private async moveToBin(
+    { id, record, isTemporary }: Container,
+    owner: string,
+    leftOut: readonly string[],
+    ofRun?: Pick<KeptRecord, 'stack' | 'timeMs' | 'isRun'>,
+  ): Promise<void> {
     const { kept, rootfs, environment, clock } = this.deps
-    if (isTemporary || record.hostConfig.AutoRemove) return
+    if (!ofRun && (isTemporary || record.hostConfig.AutoRemove)) return
     const upper = await rootfs.release(id)
     // These include the secrets that Compose has written there.
-    for (const path of mountPaths) await removeWithin(upper, path)
+    for (const path of leftOut) await removeWithin(upper, path)
     const small = await surveySmallTree(upper)
     const source: KeptSource = {
-      name: volumeNameOfLayer(layerNameOf(record.name)),
+      name: volumeNameOfLayer(layerNameOf(owner)),
       labels: {},
       bytes: small?.apparentBytes ?? 0,
       ...(small && { size: small.size }),
@@ -234,7 +253,7 @@ export class ContainerLayers implements LayerKeeper {
     }
     const timeMs = clock.nowMs()
     const times = { timeMs, expiresAtMs: timeMs + removalKeptForMs }
-    const set: KeptRecord = { id: removedIdOf(id), kind: 'removed', stack: '', ...times, sources: [source] }
+    const set: KeptRecord = { id: removedIdOf(id), kind: 'removed', stack: '', ...times, ...ofRun, sources: [source] }
     await kept.takeFolder(set, source, (content) => moveTree(upper, content, environment))
   }
 

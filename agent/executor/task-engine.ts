@@ -41,10 +41,10 @@ export interface TaskEngine {
    */
   waitForEnd(ref: string, changed: () => void, signal: AbortSignal): Promise<ExitNotice>
   disconnectNetwork(ref: string, network: string): Promise<void>
-  /** The container's own files are kept for a while, but for the `cachePaths`. */
+  /** The container's own files are kept for a while, but for the `cachePaths`. See `LayerKeeper` for `runOf`. */
   remove(
     ref: string,
-    options: { force: boolean; volumes: boolean; link: boolean; cachePaths?: string[] },
+    options: { force: boolean; volumes: boolean; link: boolean; cachePaths?: string[]; runOf?: string },
   ): Promise<void>
   logs(
     ref: string,

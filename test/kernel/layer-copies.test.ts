@@ -9,6 +9,7 @@ import { nullLogger } from '#base/log.js'
 import type { ContainerRecord } from '#engine/containers/container-record.js'
 import { ContainerStore } from '#engine/containers/container-store.js'
 import { OverlaySnapshotter } from '#engine/snapshot/overlay.js'
+import { wasUsedBriefly } from '#engine/volume/kept/kept-order.js'
 import type { RestoreTarget } from '#model/backups/backup-jobs.js'
 import { heldInLayer, heldInVolume } from '#model/backups/kept-set.js'
 import { layerNameOf, layerSetIdOf } from '#model/backups/layer-source.js'
@@ -208,6 +209,25 @@ for (const fileSystem of ['ext4', 'btrfs'] as const)
       assert.deepEqual(await readBin(), ['a1\n', 'a2\n'])
       assert.ok(await layers.give('a2', await create('a3', 1_000, 4_000, '')))
       assert.deepEqual([await run('a3', 'cat app/upload'), await readBin()], ['a2\n', ['a1\n']])
+    })
+
+    it('has the files of the last runs of a job in the bin, which are no data of their stack, and go with its purge', async () => {
+      for (const at of [7, 1, 2, 3, 4, 5, 6]) {
+        const task = await create(`a${at}`, 2 * 3_600_000, at)
+        await run(task.id, `echo ${at} >app/report; echo cache >app/cache`)
+        await layers.keep(task, ['/app/cache'], 'shop_report')
+        await store.delete(task)
+      }
+      const { removed, kept } = host.volumes
+      const contents = (await removed.list({ name: 'files.shop_report.run' })).map(({ path }) =>
+        execFileSync('grep', ['-rh', '.', '.'], { cwd: path, encoding: 'utf8' }),
+      )
+      assert.equal(contents.join(''), '3\n4\n5\n6\n7\n')
+      const { signal } = new AbortController()
+      assert.deepEqual([await removed.list({ stack: 'shop' }), await layers.listLeft('shop', {}, signal)], [[], []])
+      assert.ok(kept.list().every(wasUsedBriefly))
+      await removed.purgeStack('shop')
+      assert.deepEqual(host.listIds(), [])
     })
 
     it('puts nothing into the bin for --rm, a step of a build, or a container that has written nothing', async () => {

@@ -120,8 +120,8 @@ export interface DataGuard {
 
 /** Has the writable layers that no container has. The containers are locked. */
 export interface LayerKeeper {
-  /** May take the layer of a container that is being removed, without its `cachePaths`. */
-  keep(container: Container, cachePaths: readonly string[]): Promise<void>
+  /** May take the layer of a container that is being removed, without its `cachePaths`. `runOf` names the job or service of which it was a run. */
+  keep(container: Container, cachePaths: readonly string[], runOf?: string): Promise<void>
   /** Gives a container that has never run the layer that is kept for `filesFrom`. False if there is none. */
   give(filesFrom: string, container: Container): Promise<boolean>
   purgeStack(stack: string): void

@@ -457,7 +457,7 @@ export class Engine implements AsyncDisposable {
 
   async remove(
     ref: string,
-    options: { force: boolean; volumes: boolean; link: boolean; cachePaths?: string[] },
+    options: { force: boolean; volumes: boolean; link: boolean; cachePaths?: string[]; runOf?: string },
   ): Promise<void> {
     if (options.link) {
       await removeLink(this.context, ref)

@@ -13,7 +13,7 @@ export function handsDownFiles({ spec }: Pick<Service, 'spec'>): boolean {
   return !isHelperJob(spec)
 }
 
-/** Whether the task is a run of a job. Each starts from the image, so what it leaves in its container is no data. */
+/** Whether the task is a run of a job. Each starts from the image, so what it leaves in its container is in no moment, and goes to the bin. */
 export const isRun = ({
   jobIteration,
   serviceAnnotations,

@@ -18,7 +18,7 @@ import { returnFiles } from './take-over-files.js'
 export async function removeContainer(
   context: EngineContext,
   container: Container,
-  options: { volumes: boolean; cachePaths?: readonly string[] | undefined },
+  options: { volumes: boolean; cachePaths?: readonly string[] | undefined; runOf?: string | undefined },
 ): Promise<void> {
   const { id } = container
   if (container.status === ContainerStatus.removing)
@@ -32,7 +32,7 @@ export async function removeContainer(
     const hadExit = !container.isTakenDown
     const { written } = await tearDown(context, container)
     await returnFiles(context, container)
-    await context.layerKeeper?.keep(container, options.cachePaths ?? [])
+    await context.layerKeeper?.keep(container, options.cachePaths ?? [], options.runOf)
     if (options.volumes) await removeAnonymousVolumes(context, container)
     // After the mark, a daemon that starts would delete the log.
     context.logs.handOver(container)

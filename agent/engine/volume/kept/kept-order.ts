@@ -13,8 +13,9 @@ function measureUseMs({ timeMs, sources: [source] }: KeptRecord): number {
   return (source.size ? Math.min(source.use.untilMs, timeMs) : timeMs) - source.use.sinceMs
 }
 
-/** Whether it is a removed volume such as those of tests, which come by the thousand. A stack's own volume never is. */
+/** Whether it is a removed volume such as those of tests, which come by the thousand, or the files of a run. A stack's own volume never is. */
 export function wasUsedBriefly(set: KeptRecord): boolean {
+  if (set.isRun) return true
   return measureUseMs(set) < briefUseMaxMs && !set.sources.some(({ labels }) => stackLabel in labels)
 }
 

@@ -46,6 +46,8 @@ export interface KeptRecord extends Omit<KeptSet, 'sources'> {
   sources: KeptSource[]
   /** Set if its one source is the layer of a removed container. */
   layer?: LayerOrigin | undefined
+  /** Set if it has the files of a job's run or of a one-off command. They are no volume of their stack. */
+  isRun?: boolean | undefined
   /** Set for a snapshot: its `SnapshotCause`. */
   cause?: string | undefined
   /** Set for a snapshot: how it was made, and the share of its disk that was free then. */

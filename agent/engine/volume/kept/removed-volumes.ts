@@ -123,7 +123,9 @@ export class RemovedVolumes {
     const sources =
       'name' in wanted
         ? this.listSources((set) => hasVolume(set, wanted.name)).slice(-listedOfNameMax)
-        : this.listSources(({ stack, sources }) => stack === wanted.stack && !isAnonymousName(sources[0]?.name ?? ''))
+        : this.listSources(
+            ({ stack, sources, isRun }) => stack === wanted.stack && !isRun && !isAnonymousName(sources[0]?.name ?? ''),
+          )
     const found: RemovedVolume[] = []
     for (const { set, name, bytes: estimate } of sources) {
       const [{ id, stack }, timeMs] = [set, endMsOf(set)]
