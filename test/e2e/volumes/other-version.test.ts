@@ -86,6 +86,34 @@ describe("another version on a stack's data", function () {
     assert.match(await exec('cat /db/rows'), /^honey/)
   })
 
+  it('that fails with "failure_action: rollback" leaves a moment of what it wrote', async () => {
+    const args = ['--update-failure-action=rollback', '--update-monitor=20s', '--entrypoint']
+    await host.trySkep('service', 'update', ...args, 'sh -c "echo wrong >/db/failed; exit 3"', 'shop_db')
+    const moments = await host.skep('restore', 'shop')
+    const id = /^(\w+) .*before the rollback of revision/m.exec(moments)?.[1] ?? assert.fail(moments)
+    assert.match(await readMoment(id, '/db/failed'), /^wrong/)
+    await eventually('the earlier version runs', () => exec('rm /db/failed').then(() => true))
+  })
+
+  it('that "service run" starts leaves its own files in the bin', async () => {
+    await host.skep('service', 'run', '--share-volumes', 'shop_db', 'sh', '-c', 'echo sum >/report')
+    await eventually('they come back', () => host.skep('volume', 'restore', 'files.shop_db.run').then(() => true))
+    const mount = ['-v', 'files.shop_db.run:/old']
+    assert.equal(await host.skep('run', '--rm', '--network=none', ...mount, 'busybox', 'cat', '/old/report'), 'sum')
+    await host.skep('volume', 'rm', '--purge', 'files.shop_db.run')
+  })
+
+  it('is refused while its external volume is missing', async () => {
+    const [file, db] = [pathOf('other.yml'), { image: 'busybox', volumes: ['rows:/db'] }]
+    writeFileSync(file, JSON.stringify({ services: { db }, volumes: { rows: { external: true, name: 'old_rows' } } }))
+    const plan = () => host.trySkep('deploy', '--plan', '-f', file, 'other')
+    const refused = await plan()
+    assert.equal(refused.code, 1)
+    assert.match(refused.stdout + refused.stderr, /external volume old_rows of db is missing on h1/)
+    await host.skep('volume', 'create', 'old_rows')
+    assert.equal((await plan()).code, 2)
+  })
+
   it('does not start without room for a snapshot, also with --yes', async () => {
     const { bavail, bsize } = statfsSync(host.dataRoot)
     await exec(`head -c ${Math.floor(0.6 * bavail * bsize)} /dev/urandom > /db/large`)
