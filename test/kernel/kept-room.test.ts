@@ -1,10 +1,11 @@
 import { strict as assert } from 'node:assert'
 import { statfsSync } from 'node:fs'
 import { nullLogger } from '#base/log.js'
+import { borrowRoom } from '#engine/volume/borrowed-room.js'
 import { waitForFreedRoom } from '#engine/volume/kept/freed-room.js'
 import type { KeptRecord } from '#engine/volume/kept/kept-record.js'
 import { KeptRoom } from '#engine/volume/kept/kept-room.js'
-import { checkRoom, countSpareAsFree, makeRoom } from '#engine/volume/room.js'
+import { checkRoom, countSpareAsFree, makeRoom, statLastingUse } from '#engine/volume/room.js'
 import { systemClock } from '#sys/system-clock.js'
 import { ManualClock } from '../support/clocks/manual-clock.js'
 import { call, KeepingHost } from '../support/data/keeping-host.js'
@@ -139,6 +140,11 @@ describe('the room of kept data', function () {
       leaveFree(0.05)
       const { bavail, blocks } = await countSpareAsFree(host.folder, statfsSync(host.folder))
       assert.ok(bavail / blocks > 0.25)
+      {
+        using _ofBackup = borrowRoom(host.folder, { bytes: 50 * mebibyte, inodes: 1 })
+        const stats = await statLastingUse(host.folder)
+        assert.ok(stats.bavail * stats.bsize > 50 * mebibyte, "a backup's patch is no reason to report the disk")
+      }
       const size = { bytes: 10 * mebibyte, inodes: 1 }
       await checkRoom(host.folder, size)
       await assert.rejects(makeRoom(host.folder, { bytes: 30 * mebibyte, inodes: 1 }, 'live'), noRoom)

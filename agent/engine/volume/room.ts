@@ -4,6 +4,7 @@ import { humanSize } from '#base/byte-size.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { errnoOf, kindOf, StatusError } from '#base/errors.js'
 import { addSpare, findReserve, freeSpare, type Claim } from '../snapshot/spare-room.js'
+import { statWithoutLoans } from './borrowed-room.js'
 import type { TreeSize } from './tree-size.js'
 
 export type { Claim }
@@ -46,6 +47,11 @@ export function explainFullDisk(thrown: unknown, work: string): unknown {
 export async function countSpareAsFree<T extends StatsFs>(folder: string, stats: T): Promise<T> {
   const isLow = stats.bavail < stats.blocks * lowShare || stats.ffree < stats.files * lowShare
   return isLow ? addSpare(folder, stats, 'atLeast', 'live') : stats
+}
+
+/** As `countSpareAsFree`. The room of a backup that runs counts too, because it gives up before the disk is full. */
+export async function statLastingUse(folder: string): Promise<StatsFs> {
+  return countSpareAsFree(folder, await statWithoutLoans(folder))
 }
 
 export const fitsInto = (size: TreeSize, room: TreeSize): boolean =>

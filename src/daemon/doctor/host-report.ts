@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
-import { readFile, statfs } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { hostname, release } from 'node:os'
 import { dirname } from 'node:path'
 import type { TlsFiles } from '#api/server.js'
 import type { Clock } from '#base/clock.js'
-import { countSpareAsFree } from '#engine/volume/room.js'
+import { statLastingUse } from '#engine/volume/room.js'
 import type { Finding, HostReport } from '#model/monitoring/doctor-report.js'
 import { explainDiskProblem } from '#model/monitoring/disk-problem.js'
 import type { ProblemCode } from '#model/monitoring/problem-codes.js'
@@ -54,7 +54,7 @@ async function checkDisk(dataRoot: string, fault: DiskFault | undefined): Promis
     const { message, remedy } = explainDiskProblem(fault, hostname())
     return withCode('disk-failed', problem('disk', message, remedy))
   }
-  return withCode('disk-filling', diskFinding(dataRoot, await countSpareAsFree(dataRoot, await statfs(dataRoot))))
+  return withCode('disk-filling', diskFinding(dataRoot, await statLastingUse(dataRoot)))
 }
 
 function toolFindings({ missing, tools }: { missing: readonly HostLack[]; tools?: HostTools }): Finding[] {
