@@ -6,7 +6,7 @@ import type { NodeId, ServiceId } from '#model/ids.js'
 import { describeSiteState, siteName, type PortQuery, type PortReply, type Site } from '#model/monitoring/site.js'
 import { toFindings } from '#model/stacks/proof.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import type { StackRecord, StoredRevision } from '#model/stacks/stack-record.js'
+import type { Stack, StoredRevision } from '#model/stacks/stack-record.js'
 import { TaskState } from '#model/task-state.js'
 import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
 import { service, serviceSpec, task } from '#test/support/cluster/objects.js'
@@ -41,7 +41,7 @@ async function ask({ labels, open, reported, before, stack = 'try', history = []
         ...rest,
       } as StoredRevision
     })
-    tx.create('stack', { id: 'shop', revisions } as StackRecord)
+    tx.create('stack', { id: 'shop', revisions } as Stack)
     tx.create('node', testNode('n1'))
     tx.create('service', web)
     const one = task('one', { serviceId: 'web' as ServiceId, nodeId: 'n1' as NodeId })
