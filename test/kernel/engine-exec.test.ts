@@ -1,6 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { readFileSync, statSync } from 'node:fs'
 import { whyChecksDoNotStart } from '#engine/containers/life/unstarted-checks.js'
+import { execProcess } from '#engine/containers/io/exec.js'
+import { readCpuWaitMs } from '#engine/kernel/process.js'
 import { spawnWithFds } from '#engine/kernel/spawn.js'
 import { whileFrozen } from '#engine/containers/life/freeze.js'
 import { parseTrafficCheck } from '#model/services/traffic-check.js'
@@ -205,6 +207,31 @@ describe('execs on the real kernel', function () {
     await eventually('it is unhealthy', () => engine.find(id).record.state.health?.status === 'unhealthy')
     const [result] = engine.find(id).record.state.health?.log ?? []
     assert.deepEqual([result?.ExitCode, result?.Output], [-1, 'Health check exceeded timeout (15m0s): so far\n'])
+    await engine.remove(id, { force: true, volumes: true, link: false })
+  })
+
+  it('does not count the time in which a health check has waited for a CPU', async () => {
+    const { engine } = host
+    const { Id: id = '' } = await engine.create(undefined, {
+      Image: 'busybox',
+      Cmd: ['sleep', '1000'],
+      Healthcheck: { Test: ['CMD-SHELL', '(while :; do :; done); true'], Interval: 5e7, Timeout: 9e11, Retries: 1 },
+      HostConfig: { NetworkMode: 'none', NanoCpus: 5e7 },
+    })
+    await engine.start(id)
+    const container = engine.find(id)
+    await eventually('the child of the check has waited', () => {
+      const check = container.execs
+        .values()
+        .map((session) => execProcess(engine.context, session))
+        .find(Boolean)
+      return check && readCpuWaitMs(check) > 300
+    })
+    await host.clock.expire(900_000)
+    assert.ok(
+      host.clock.pending.some((timer) => timer.includes('check-command')),
+      'it gets that time again',
+    )
     await engine.remove(id, { force: true, volumes: true, link: false })
   })
 

@@ -96,6 +96,23 @@ export function childrenOf(process: ProcessIdentity): ProcessIdentity[] {
   }
 }
 
+/** How long the main threads of a process and its descendants have been ready to run without a CPU, by /proc/PID/schedstat. */
+export function readCpuWaitMs(process: ProcessIdentity): number {
+  let waitMs = 0
+  // A set also visits what is added meanwhile.
+  const tree = new Set([process])
+  for (const one of tree) {
+    try {
+      waitMs += Number(readFileSync(`/proc/${one.pid}/schedstat`, 'utf8').split(' ')[1]) / 1e6 || 0
+    } catch {
+      // It has ended, or the kernel keeps no such figures.
+    }
+    if (tree.size < watchedProcessesMax) for (const child of childrenOf(one)) tree.add(child)
+  }
+  return waitMs
+}
+
+const watchedProcessesMax = 64
 const ownOomScoreAdj = '/proc/self/oom_score_adj'
 
 /** The lowest value that a process may get: in a user namespace, its root may only raise it. */

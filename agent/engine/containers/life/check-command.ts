@@ -2,6 +2,7 @@ import { errorCodeOf, messageOf } from '#base/errors.js'
 import type { Timer } from '#base/clock.js'
 import { goDuration } from '#base/human-duration.js'
 import type { AttachSession } from '#model/engine-api/attach.js'
+import { readCpuWaitMs, type ProcessIdentity } from '../../kernel/process.js'
 import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
 import { createExec, execProcess, killExec, startExec } from '../io/exec.js'
@@ -12,7 +13,7 @@ const outputBytesMax = 4096
 /** How often to check whether the program of a check has started, and how long that may take. */
 const startRecheckMs = 20
 const startTimeoutMs = 30_000
-/** While the containers use all CPU time, a check gets this many times its timeout. */
+/** While the containers use all CPU time, a check gets this many times its timeout. It never gets more. */
 const busyTimeoutFactor = 5
 
 export const allowedTimeMs = ({ pressure }: EngineContext, timeoutMs: number): number =>
@@ -58,21 +59,30 @@ export class CheckCommand {
     let timeout = ''
     let isStartLate = false as boolean
     let timer: Timer | undefined
-    const setTimeoutTimer = (delayMs: number, reason: string): void => {
+    const giveUpFor = (reason: string): void => {
+      timeout = reason
+      this.giveUp()
+    }
+    // The time in which other work has had the CPUs is not the program's.
+    const awaitEnd = (process: ProcessIdentity, allowedMs: number, delayMs: number, addedMs: number): void => {
       timer = context.clock.setTimer(delayMs, () => {
-        timeout = reason
-        this.giveUp()
+        const waitMs = Math.min(readCpuWaitMs(process), timeoutMs * busyTimeoutFactor - allowedMs)
+        if (waitMs - addedMs >= startRecheckMs) return awaitEnd(process, allowedMs, waitMs - addedMs, waitMs)
+        giveUpFor(`Health check exceeded timeout (${goDuration(allowedMs * 1e6)})`)
       })
     }
     // The runtime's own start time, up to a second on a busy host, does not count as the program's.
     const spawnedMs = context.clock.monotonicMs()
     const awaitStart = (): void => {
-      if (execProcess(context, session)) {
+      const process = execProcess(context, session)
+      if (process) {
         const allowedMs = allowedTimeMs(context, timeoutMs)
-        setTimeoutTimer(allowedMs, `Health check exceeded timeout (${goDuration(allowedMs * 1e6)})`)
+        awaitEnd(process, allowedMs, allowedMs, 0)
       } else if (context.clock.monotonicMs() - spawnedMs > startTimeoutMs) {
         isStartLate = true
-        setTimeoutTimer(0, `timed out starting health check for container ${container.id}`)
+        timer = context.clock.setTimer(0, () =>
+          giveUpFor(`timed out starting health check for container ${container.id}`),
+        )
       } else {
         timer = context.clock.setTimer(startRecheckMs, awaitStart)
       }
