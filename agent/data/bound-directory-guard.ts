@@ -1,3 +1,4 @@
+import { dirname } from 'node:path'
 import type { Clock } from '#base/clock.js'
 import { birthMsOf, type FolderState, type VolumeFiles } from '#engine/volume/volume-files.js'
 import type { VolumeUser } from '#model/data/local-volumes.js'
@@ -7,7 +8,8 @@ import type { Failure } from '#model/monitoring/failure.js'
 import type { UsedDirectories } from './used-directories.js'
 
 interface BoundDirectoryGuardDeps {
-  files: Pick<VolumeFiles, 'inspectFolder'> & {
+  files: Pick<VolumeFiles, 'inspectFolder' | 'makeFolder'> & {
+    find(path: string): Promise<{ isTemporary?: true } | undefined>
     isOnOwnDisk(path: string): Promise<boolean>
     findDisk(path: string): Promise<{ mountPoint: string } | undefined>
   }
@@ -40,6 +42,7 @@ export class BoundDirectoryGuard {
           remedy: `Mount its disk. To go on without that data, run "skep volume confirm ${nodeName}:${source}"`,
         }
       if (folder) await this.noteUse(path, folder)
+      else await this.remakeIfCleared(path).catch(() => undefined)
     }
     return undefined
   }
@@ -70,6 +73,16 @@ export class BoundDirectoryGuard {
     // A share may give the same directory another id each time that it is mounted.
     const isUncovered = folder?.isEmpty && birthMsOf(folder) < known.sinceMs && (await files.isOnOwnDisk(path))
     return isUncovered ? 'and an empty one is in its place' : undefined
+  }
+
+  /** The system empties `/tmp` at each boot, so what was there will not come back. The container's start reports a failure. */
+  private async remakeIfCleared(path: string): Promise<void> {
+    const { files, used } = this.deps
+    if (!used.get(path)) return
+    for (let above = path; above !== '/'; above = dirname(above)) {
+      const found = await files.find(above)
+      if (found) return found.isTemporary && above !== path ? files.makeFolder(path) : undefined
+    }
   }
 
   private async noteUse(path: string, { id }: FolderState): Promise<void> {

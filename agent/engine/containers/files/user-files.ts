@@ -18,8 +18,8 @@ const never = new AbortController().signal
  * `deadline` after a while, and nothing else is blocked.
  */
 export interface UserFiles extends TreeFiles, Pick<VolumeFiles, 'inspectFolder'> {
-  /** The file at a path of the host. Undefined if there is none. */
-  find(path: string): Promise<{ isFolder: boolean; uid: number } | undefined>
+  /** The file at a path of the host. Undefined if there is none. A directory with the mode of `/tmp` is temporary. */
+  find(path: string): Promise<{ isFolder: boolean; uid: number; isTemporary?: true } | undefined>
   /** Whether the path is a directory on a disk of this host, and not on a share or in memory. */
   isOnOwnDisk(path: string): Promise<boolean>
   /** The file system of a directory. Undefined for other files, and if it is meant to be read-only. */
@@ -82,7 +82,8 @@ export const userFilesHere: UserFiles = {
   find: (path) => {
     const stat = statSync(path, { throwIfNoEntry: false })
     if (stat?.isDirectory()) touch(path)
-    return Promise.resolve(stat && { isFolder: stat.isDirectory(), uid: stat.uid })
+    const isTemporary = stat?.isDirectory() === true && (stat.mode & 0o7777) === 0o1777
+    return Promise.resolve(stat && { isFolder: stat.isDirectory(), uid: stat.uid, ...(isTemporary && { isTemporary }) })
   },
   inspectFolder: (path) => volumeFilesHere.inspectFolder(path),
   isOnOwnDisk: async (path) => isDirectoryOnOwnDisk(path),

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { mkdirSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { BoundDirectoryGuard } from '#agent/data/bound-directory-guard.js'
@@ -81,5 +81,22 @@ describe("the guard of a task's bound directories", () => {
     exchange()
     assert.equal(await findObstacle({}, { 'skep.volume-policy': 'fresh' }), '')
     assert.equal(await findObstacle({ readOnly: true }), '')
+  })
+
+  it('makes a directory again that a boot has cleared out of a temporary one, and no other', async () => {
+    const source = at('tmp/app/runs')
+    const isBackAfterBoot = async (): Promise<boolean> => {
+      rmSync(at('tmp/app'), { recursive: true, force: true })
+      assert.equal(await findObstacle({ source }), '')
+      return existsSync(source)
+    }
+    mkdirSync(source, { recursive: true })
+    chmodSync(at('tmp'), 0o1777)
+    assert.equal(await isBackAfterBoot(), false, 'no task has had it')
+    mkdirSync(source, { recursive: true })
+    await findObstacle({ source })
+    assert.equal(await isBackAfterBoot(), true)
+    chmodSync(at('tmp'), 0o755)
+    assert.equal(await isBackAfterBoot(), false)
   })
 })
