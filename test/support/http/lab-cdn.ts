@@ -2,8 +2,10 @@ import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { joinWords } from '#base/words.js'
 import type { Lab } from '../../lab/lab.js'
 import type { ImageRecipe } from '../images/busybox-image.js'
+import { script } from '../images/entrypoints.js'
 import { nginxImage } from '../images/nginx-image.js'
 import { eventually } from '../eventually.js'
 import { issueCertificate } from './issue-certificate.js'
@@ -104,13 +106,15 @@ http {
 /** Stands for `cloudflared`: it needs the token file that its last argument names, and hands the CDN's requests to port 80 of loopback. */
 export async function tunnelImage(name: string): Promise<ImageRecipe> {
   const { files, command } = await nginxImage(name, '1')
-  const content = `pid /run/nginx.pid; events {} http { access_log off; ${temporaryPaths('/tmp')}
+  const content = `pid /tmp/nginx.pid; events {} http { access_log off; ${temporaryPaths('/tmp')}
     server { listen ${tunnelPort}; location / { proxy_set_header Host $host; proxy_pass http://127.0.0.1:80; } } }`
-  const script = `for last; do :; done; test -s "$last" && exec ${command.map((word) => `'${word}'`).join(' ')}`
+  const program = script(`for last; do :; done; cat "$last" >/dev/null; test -s "$last"; exec ${joinWords(command)}`)
   return {
     name,
-    entrypoint: ['sh', '-c', script, 'sh'],
-    command: [],
-    files: { ...files, '/etc/nginx/nginx.conf': { content } },
+    entrypoint: ['cloudflared'],
+    command: ['version'],
+    user: '65532:65532',
+    env: ['NO_AUTOUPDATE=true'],
+    files: { ...files, '/usr/local/bin/cloudflared': program, '/etc/nginx/nginx.conf': { content } },
   }
 }

@@ -8,12 +8,11 @@ import { rootCertificates } from 'node:tls'
 import { repositoryRoot } from '../../lab/lab-paths.js'
 import { filesWithLibraries } from '../engine/host-files.js'
 import { skipWithout } from '../skip.js'
-import type { ImageRecipe } from './busybox-image.js'
+import { usualPath, type ImageRecipe } from './busybox-image.js'
+import { directoryOf, dropRights, entrypoint, entrypointPath, script, withUser, type Files } from './entrypoints.js'
 import { postgresPrograms } from './postgres-image.js'
 import { publicRedis } from './public-images.js'
 import { publicPostgres, wrapPostgres } from './public-postgres.js'
-
-type Files = NonNullable<ImageRecipe['files']>
 
 /** scripts/fetch-application-images.sh describes its contents. */
 const unpacked = join(repositoryRoot, '.cache/application-images')
@@ -25,14 +24,18 @@ export function skipWithoutApplicationImages(context: Mocha.Context, needed = 'w
 }
 
 /** Each makes its image only when it is called, because an image takes up to 100 MB of memory. */
-export const shopImages: readonly (() => ImageRecipe)[] = [pythonWithDjango, () => publicPostgres('postgres:17'), redis]
+export const shopImages: readonly (() => ImageRecipe)[] = [
+  pythonWithDjango,
+  () => publicPostgres('postgres:17'),
+  () => publicRedis('redis:8'),
+]
 export const applicationImages: readonly (() => ImageRecipe)[] = [...shopImages, wordpress, mariadb]
 
 /** The shop's images wholly from Debian 13, so that the demo installs no database server on the machine. */
 export const demoImages: readonly (() => ImageRecipe)[] = [
   pythonWithDjango,
   () => wrapPostgres('postgres:17', '/usr/lib/postgresql/17/bin', readUnpacked('postgres')),
-  () => redis(readUnpacked('redis')),
+  () => publicRedis('redis:8', readUnpacked('redis')),
 ]
 
 export function readUnpacked(name: string): Files {
@@ -45,38 +48,17 @@ export function readUnpacked(name: string): Files {
   return files
 }
 
-const script = (text: string): Files[string] => ({ content: `#!/bin/sh\nset -e\n${text}\n`, mode: 0o755 })
-
-const withUser = (name: string): Files => ({
-  '/etc/passwd': { content: `root:x:0:0::/root:/bin/sh\n${name}:x:999:999::/:/bin/sh\n` },
-  '/etc/group': { content: `root:x:0:\n${name}:x:999:\n` },
-})
-
-/** The lines with which an entrypoint that runs as root gives directories to a user, and starts again as that user. */
-const dropRights = (user: string, directories: string): string => `if [ "$(id -u)" = 0 ]; then
-  mkdir -p ${directories}
-  find ${directories} ! -user ${user} -exec chown ${user}:${user} {} +
-  exec start-stop-daemon -S -c ${user}:${user} -p /none -x "$0" -- "$@"
-fi`
-
 /** The lab reaches no PyPI, so the image has the shop's requirements, and pip finds them satisfied. */
 function pythonWithDjango(): ImageRecipe {
   const files = {
     ...readUnpacked('python'),
-    '/usr/bin/python': script('exec python3 "$@"'),
+    '/usr/local/bin/python': script('exec /usr/bin/python3 "$@"'),
+    '/usr/local/bin/python3': script('exec /usr/bin/python3 "$@"'),
     // pip does not start without this file.
     '/etc/ssl/certs/ca-certificates.crt': { content: rootCertificates.join('\n') },
   }
-  return { name: 'python:3.13-slim', command: ['python3'], env: ['PIP_NO_INDEX=1'], files }
-}
-
-function redis(programs?: Files): ImageRecipe {
-  const recipe = publicRedis('redis:8', programs)
-  const entrypoint = script(
-    `[ "$1" = redis-server ] || exec "$@"\n${dropRights('redis', '/data')}\nexec "$@" --protected-mode no`,
-  )
-  const files = { ...recipe.files, ...withUser('redis'), '/entrypoint.sh': entrypoint }
-  return { ...recipe, entrypoint: ['/entrypoint.sh'], command: ['redis-server'], exposedPorts: ['6379/tcp'], files }
+  const env = ['LANG=C.UTF-8', 'PYTHON_VERSION=3.13.18', 'PIP_NO_INDEX=1']
+  return { name: 'python:3.13-slim', command: ['python3'], path: `/usr/local/bin:${usualPath}`, env, files }
 }
 
 export const upgradingPostgresName = 'postgres:18-upgrading'
@@ -85,7 +67,7 @@ export const upgradingPostgresName = 'postgres:18-upgrading'
 export function upgradingPostgres(): ImageRecipe {
   const recipe = publicPostgres(upgradingPostgresName)
   const oldPrograms = ['pg_ctl', 'pg_controldata', 'pg_resetwal'].map((name) => `${postgresPrograms()}/${name}`)
-  const entrypoint = script(`${dropRights('postgres', '"$PGDATA" /var/run/postgresql')}
+  const start = script(`${dropRights('postgres', '"$PGDATA" /var/run/postgresql')}
 PATH=/usr/lib/postgresql/17/bin:$PATH
 cd /tmp
 if [ ! -e "$PGDATA/upgraded" ]; then
@@ -98,7 +80,7 @@ if [ ! -e "$PGDATA/upgraded" ]; then
 fi
 exec "$@"`)
   const files = { ...recipe.files, ...filesWithLibraries(oldPrograms), ...readUnpacked('postgres') }
-  return { ...recipe, files: { ...files, '/entrypoint.sh': entrypoint } }
+  return { ...recipe, files: { ...files, [entrypointPath]: start } }
 }
 
 const mariadbEntrypoint = `case $1 in -*) set -- mariadbd "$@" ;; mariadbd) ;; *) exec "$@" ;; esac
@@ -131,14 +113,17 @@ innodb-log-file-size = 8M
 export function mariadb(): ImageRecipe {
   return {
     name: 'mariadb:11',
-    entrypoint: ['/entrypoint.sh'],
+    entrypoint,
     command: ['mariadbd'],
+    env: ['LANG=C.UTF-8', 'MARIADB_VERSION=1:11.8.10+maria~ubu2404'],
     volumes: ['/var/lib/mysql'],
     exposedPorts: ['3306/tcp'],
     files: {
       ...readUnpacked('mariadb'),
-      ...withUser('mysql'),
-      '/entrypoint.sh': script(mariadbEntrypoint),
+      ...withUser('mysql', '/var/lib/mysql'),
+      '/var/lib/mysql/': directoryOf(999),
+      '/run/mysqld/': directoryOf(999, 0o1777),
+      [entrypointPath]: script(mariadbEntrypoint),
       '/etc/mysql/my.cnf': { content: mariadbSettings },
     },
   }
@@ -154,7 +139,7 @@ export function mariadbWithClients(): ImageRecipe {
 /** An empty directory gets a copy of WordPress, and salts of its own. Apache drops the rights of its workers. */
 const wordpressEntrypoint = `[ "$1" = apache2-foreground ] || exec "$@"
 if [ ! -e index.php ]; then
-  cp -a /usr/share/wordpress/. .
+  cp -a /usr/src/wordpress/. .
   chown -R www-data:www-data .
 fi
 if [ ! -s wp-config.php ]; then
@@ -202,22 +187,31 @@ log_errors = on
 `
 
 function wordpress(): ImageRecipe {
+  const files = Object.entries(readUnpacked('wordpress')).map(
+    ([path, file]) => [path.replace('/usr/share/wordpress/', '/usr/src/wordpress/'), file] as const,
+  )
   return {
     name: 'wordpress:6',
-    entrypoint: ['/entrypoint.sh'],
+    entrypoint,
     command: ['apache2-foreground'],
     stopSignal: 'SIGWINCH',
-    env: ['PHP_INI_SCAN_DIR=/usr/local/etc/php/conf.d'],
+    // Only Debian's PHP needs the last one.
+    env: [
+      'PHP_INI_DIR=/usr/local/etc/php',
+      'APACHE_CONFDIR=/etc/apache2',
+      'PHP_INI_SCAN_DIR=/usr/local/etc/php/conf.d',
+    ],
     workingDir: '/var/www/html',
     volumes: ['/var/www/html'],
     exposedPorts: ['80/tcp'],
     files: {
-      ...readUnpacked('wordpress'),
-      '/entrypoint.sh': script(wordpressEntrypoint),
-      '/usr/bin/apache2-foreground': script('rm -f /tmp/apache2.pid\nexec apache2 -DFOREGROUND "$@"'),
+      ...Object.fromEntries(files),
+      [entrypointPath]: script(wordpressEntrypoint),
+      '/var/www/html/': directoryOf(33, 0o1777),
+      '/usr/local/bin/apache2-foreground': script('rm -f /tmp/apache2.pid\nexec apache2 -DFOREGROUND "$@"'),
       '/etc/apache2/apache2.conf': { content: apacheSettings },
       '/usr/local/etc/php/conf.d/lab.ini': { content: phpSettings },
-      '/usr/share/wordpress/wp-config-template.php': { content: wordpressSettings },
+      '/usr/src/wordpress/wp-config-template.php': { content: wordpressSettings },
     },
   }
 }

@@ -5,6 +5,8 @@ import { execOk } from '#sys/exec.js'
 import { entryName, tarOf, type TarFile } from '#base/tar/writer.js'
 import { listLibraries } from '../engine/libraries.js'
 
+export const usualPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
+
 /** An image made of local files. */
 export interface ImageRecipe {
   /** `web:1` */
@@ -12,6 +14,8 @@ export interface ImageRecipe {
   entrypoint?: string[]
   command: string[]
   stopSignal?: string
+  /** The value of `PATH`. */
+  path?: string
   env?: string[]
   /** More files by absolute path, in a second layer. A path that ends with a slash is a directory. */
   files?: Record<string, { content: string | Buffer; mode?: number; uid?: number }>
@@ -82,7 +86,7 @@ export async function assembleImage(recipe: ImageRecipe): Promise<{ config: Buff
       os: 'linux',
       created: epoch.toISOString(),
       config: {
-        Env: ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', ...(recipe.env ?? [])],
+        Env: [`PATH=${recipe.path ?? usualPath}`, ...(recipe.env ?? [])],
         Entrypoint: recipe.entrypoint,
         Cmd: recipe.command,
         StopSignal: recipe.stopSignal,

@@ -65,7 +65,7 @@ exec mariadbd --no-defaults --user=nobody --datadir=/var/lib/mysql --socket=/tmp
 
 /** Unlike Docker Hub's image, it syncs each write, so that a power cut is no excuse for a lost row. */
 function redis(name: string): ImageRecipe {
-  const flags = '--protected-mode no --appendonly yes --appendfsync always'
+  const flags = '--appendonly yes --appendfsync always'
   return { ...publicRedis(name), entrypoint: ['sh', '-c', `exec "$@" ${flags}`, 'sh'], command: ['redis-server'] }
 }
 
