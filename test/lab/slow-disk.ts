@@ -1,12 +1,11 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import { errnoOf } from '#base/errors.js'
 import { Cgroups } from '#engine/runtime/cgroup/cgroup.js'
 import { prepareCgroups } from '#engine/runtime/cgroup/mode.js'
 import { systemClock } from '#sys/system-clock.js'
-import type { LabHost } from './lab-host.js'
 import { cgroupsBelow } from './lab-paths.js'
 
 const findGroupsEveryMs = 200
@@ -78,17 +77,6 @@ function limitDevice(
       for (const group of limited) setLimit(group, 0)
     },
   }
-}
-
-/** Limits the writes of a host's running daemon and of its containers. The host needs one of the lab's `disks`. */
-export function slowDownDisk(host: LabHost, bytesPerSecond: number): Disposable {
-  // A sibling of the containers' parent, in which the lab would take it for a leak.
-  const daemonGroup = `${host.cgroupParent}-daemon`
-  const groups = [daemonGroup, host.cgroupParent]
-  for (const group of groups) mkdirSync(locate(group).folder, { recursive: true })
-  const limits = groups.map((group) => limitWrites(group, host.dataRoot, bytesPerSecond))
-  writeFileSync(join(locate(daemonGroup).folder, 'cgroup.procs'), String(must(host.daemon, 'the daemon runs').pid))
-  return { [Symbol.dispose]: () => limits.forEach((limit) => limit[Symbol.dispose]()) }
 }
 
 function locate(cgroup: string): { version: 1 | 2; folder: string } {

@@ -26,9 +26,6 @@ case $2 in
   up)
     [ ! -e "$directory" ] || fail "$name exists already: \"down\" removes it"
     bash "$root/scripts/fetch-rented-server.sh" "$root/.cache/rented-server"
-    # The laptop could not download what the package needs.
-    [ -n "$(find "$root/dist/packages" -name '*.deb' -newer "$root/dist/skep" 2>/dev/null)" ] ||
-      node "$root/scripts/package.mjs" --deb "$(dpkg --print-architecture)"
     mkdir -p "$directory"
     (cd "$root" && exec setsid "${keeper[@]}" "$directory" "${4:-40}") </dev/null >"$directory/log" 2>&1 &
     echo $! >"$directory/pid"

@@ -1,7 +1,16 @@
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, realpathSync, rmSync } from 'node:fs'
-import { symlinkSync, writeFileSync } from 'node:fs'
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import { execOk } from '#sys/exec.js'
 import { eventually } from '../../support/eventually.js'
@@ -18,6 +27,7 @@ export const serverSystem = join(repositoryRoot, '.cache/rented-server/root')
 const memoryBytes = 1960 * 2 ** 20
 /** The default of `vm.dirty_ratio`. */
 const unwrittenBytes = memoryBytes / 5
+const diskBytesPerSecond = 125e6
 const meminfoEveryMs = 500
 /** These would act on the machine's kernel, or need its console. */
 const maskedUnits = [
@@ -32,8 +42,6 @@ const sharedOf = (host: LabHost): string => join(host.folder, 'shared')
 export interface ServerOrder {
   /** The default is 40 GB. */
   diskBytes?: number
-  /** The default is 125 MB/s, in each direction. */
-  diskBytesPerSecond?: number
   /** What the provider adds to the system, by path. */
   files: Record<string, string>
 }
@@ -48,6 +56,7 @@ interface Boot {
 /**
  * A cheap rented server in the place of a lab's host: Debian 12 with systemd as its first process, 2 GB of memory, a slow
  * disk that is 70% full, and ufw, which admits only ssh. It shares only the kernel with the machine, and has no skep.
+ * Once that is installed, the host's `skep`, `docker` and `api` reach it.
  */
 export class RentedServer implements AsyncDisposable {
   private current: Boot | undefined
@@ -55,14 +64,13 @@ export class RentedServer implements AsyncDisposable {
   private constructor(
     readonly host: LabHost,
     private readonly disk: ServerDisk,
-    private readonly diskBytesPerSecond: number,
     /** The line of its ssh key for `known_hosts`, without the names. */
     readonly hostKey: string,
   ) {}
 
   /** The server is off at first. */
   static async create(host: LabHost, order: ServerOrder): Promise<RentedServer> {
-    const { diskBytes = 40e9, diskBytesPerSecond = 125e6 } = order
+    const { diskBytes = 40e9 } = order
     const own = join(host.folder, 'own-files')
     rmSync(own, { recursive: true, force: true })
     const files = {
@@ -86,7 +94,7 @@ export class RentedServer implements AsyncDisposable {
     disk.limitUnwritten(unwrittenBytes)
     await execOk('mount', ['--mkdir', '-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', sharedOf(host)])
     host.cutOff()
-    return new RentedServer(host, disk, diskBytesPerSecond, readFileSync(`${key}.pub`, 'utf8'))
+    return new RentedServer(host, disk, readFileSync(`${key}.pub`, 'utf8'))
   }
 
   get name(): string {
@@ -133,7 +141,7 @@ export class RentedServer implements AsyncDisposable {
     const at = (name: string): string => join(sharedOf(host), name)
     const cgroups = new ServerCgroups(host.cgroupParent, memoryBytes, disk.number)
     const whileOn = new DisposableStack()
-    whileOn.use(limitOwnDevice(host.cgroupParent, disk.number, this.diskBytesPerSecond))
+    whileOn.use(limitOwnDevice(host.cgroupParent, disk.number, diskBytesPerSecond))
     mkdirSync(at('provider'), { recursive: true })
     writeFileSync(at('provider/ending'), '')
     writeFileSync(at('boot_id'), `${randomUUID()}\n`)
@@ -151,6 +159,7 @@ export class RentedServer implements AsyncDisposable {
     const ended = once(child, 'exit').then(async () => {
       if (this.current) this.current.pid = undefined
       whileOn.dispose()
+      rmSync(host.socketPath, { force: true })
       host.resetNetwork()
       host.cutOff()
       await disk.unmounted()
@@ -164,6 +173,7 @@ export class RentedServer implements AsyncDisposable {
       return readFileSync(`/proc/${first}/comm`, 'utf8') === 'systemd\n' && first
     })
     if (pid === 0) throw new Error(`${this.name} did not boot:\n${readFileSync(host.logPath, 'utf8')}`)
+    symlinkSync(`/proc/${pid}/root/run/skep.sock`, host.socketPath)
     this.current = { pid, ended }
   }
 }

@@ -1,6 +1,15 @@
 import { strict as assert } from 'node:assert'
-import { closeSync, existsSync, fstatSync, openSync, readFileSync, rmSync, statSync } from 'node:fs'
-import { truncateSync, writeFileSync } from 'node:fs'
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { syscall } from '#engine/kernel/ffi.js'
 import { execOk } from '#sys/exec.js'
 import { eventually } from '../../support/eventually.js'

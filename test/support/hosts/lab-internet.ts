@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { inNetns } from '#engine/kernel/netns.js'
 import { execOk } from '#sys/exec.js'
 import type { Lab } from '../../lab/lab.js'
 import { Minio } from '../data/minio.js'
@@ -7,7 +8,6 @@ import { eventually } from '../eventually.js'
 import { Pebble } from '../http/pebble.js'
 import { mirrorOf, startMirror } from '../images/public-images.js'
 import { NameServer } from '../networks/name-server.js'
-import { inNetns } from '#engine/kernel/netns.js'
 
 /** One registry answers to all these names, so a repository's path is the same in each. */
 const registryNames = ['registry-1.docker.io', 'docker.io', 'index.docker.io', 'ghcr.io', 'quay.io', 'lscr.io']

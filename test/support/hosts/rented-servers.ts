@@ -1,17 +1,37 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { must } from '#base/assert.js'
+import { messageOf } from '#base/errors.js'
 import { joinWords } from '#base/words.js'
+import { currentRelease } from '#model/release.js'
 import { execOk } from '#sys/exec.js'
+import { portsBetweenHosts, sitePorts } from '../../lab/host-firewall.js'
 import type { Lab } from '../../lab/lab.js'
-import { programsFolder } from '../../lab/lab-paths.js'
+import { programsFolder, repositoryRoot } from '../../lab/lab-paths.js'
 import { RentedServer, serverSystem, type ServerOrder } from '../../lab/rented/rented-server.js'
+import { Minio } from '../data/minio.js'
 import { eventually } from '../eventually.js'
+import { skipWithout } from '../skip.js'
 import { pathWithDocker } from './docker-client.js'
 import { LabInternet } from './lab-internet.js'
 
 const trustStore = 'etc/ssl/certs/ca-certificates.crt'
 const bootTimeoutMs = 120_000
+
+export function skipWithoutRentedServers(context: Mocha.Context): void {
+  if (!existsSync(serverSystem)) skipWithout(context, '.cache/rented-server', 'run scripts/setup.sh --long')
+  Minio.skipIfMissing(context)
+}
+
+/** skep would make it on the laptop, which cannot download its parts. One process makes it, and the others wait. */
+async function makePackage(): Promise<void> {
+  const architecture = process.arch === 'x64' ? 'amd64' : process.arch
+  const program = join(repositoryRoot, 'scripts/package.mjs')
+  const path = join(repositoryRoot, `dist/packages/skep_${currentRelease}_${architecture}.deb`)
+  const isCurrent = joinWords(['test', path, '-nt', join(programsFolder, 'skep')])
+  const make = joinWords([process.execPath, program, '--deb', architecture])
+  await execOk('flock', [program, 'sh', '-c', `${isCurrent} || ${make}`], { env: process.env })
+}
 
 export interface RentalOptions extends Omit<ServerOrder, 'files'> {
   /** See `LabInternet.start`. */
@@ -37,6 +57,7 @@ export class RentedServers implements AsyncDisposable {
 
   /** There is no server at first. Dispose the result before the lab. */
   static async create(lab: Lab, options: RentalOptions = {}): Promise<RentedServers> {
+    await makePackage()
     for (const host of lab.hosts) host.cutOff()
     const rented = new RentedServers(lab, await LabInternet.start(lab, options.registryAddress), options)
     await rented.setUpLaptop()
@@ -67,6 +88,20 @@ export class RentedServers implements AsyncDisposable {
     writeFileSync(join(this.home, '.ssh/known_hosts'), known.join(''))
     await this.boot(n)
     return server
+  }
+
+  /** Rents a server for each host of the lab, and opens the ports that the manual names. */
+  async rentAll(): Promise<void> {
+    const { hosts } = this.lab
+    for (const host of hosts) {
+      await this.rent(host.n)
+      const fromHosts = hosts
+        .filter((other) => other !== host)
+        .flatMap(({ ipv4 }) =>
+          portsBetweenHosts.map((port) => `from ${ipv4} to any port ${port.replace('/', ' proto ')}`),
+        )
+      await this.ssh(host.n, [...sitePorts, ...fromHosts].map((rule) => `ufw allow ${rule}`).join(' && '))
+    }
   }
 
   async destroy(n: number): Promise<void> {
@@ -105,6 +140,14 @@ export class RentedServers implements AsyncDisposable {
     return this.onLaptop(joinWords(['ssh', ...options, `root@host${n}`, script]))
   }
 
+  /** Prints the end of skep's log on each server that answers. */
+  async printLogs(lines = 40): Promise<void> {
+    for (const { name, host } of this.all) {
+      const log = await this.ssh(host.n, `journalctl -u 'skep*' -o cat -n ${lines}`).catch(messageOf)
+      console.log(`--- ${name}\n${log}`)
+    }
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await using _internet = this.internet
     for (const { host } of this.all) await this.destroy(host.n)
@@ -135,6 +178,7 @@ export class RentedServers implements AsyncDisposable {
     })
     const environment = [
       `HOME=${home}`,
+      `TMPDIR=${outside.folder}`,
       `PATH=${programsFolder}:${dirname(process.execPath)}:${pathWithDocker}`,
       `NODE_EXTRA_CA_CERTS=/${trustStore}`,
       ...['USER=root', 'LANG=C.UTF-8'],

@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { joinWords } from '#base/words.js'
 import { Lab, type LabOptions } from '../../lab/lab.js'
 import { builtDaemon, type Outcome } from '../../lab/lab-host.js'
 import { repositoryRoot } from '../../lab/lab-paths.js'
@@ -46,6 +47,8 @@ export class PageLab {
   /** The directory that has the pages' files. */
   readonly root: string
   private ssh: SshHosts | undefined
+  /** A program that runs its arguments on the laptop, in place of what `serveSsh` sets up. */
+  laptop: string | undefined
   /** Runs before each command of a page, and returns the command with the lab's values in place of the reader's. */
   adaptCommand: (command: string) => string | Promise<string> = (command) => command
 
@@ -147,6 +150,7 @@ export class PageLab {
   }
 
   private runOnLaptop(directory: string, typed: string): Promise<Outcome> {
+    if (this.laptop) return runInPageShell(this.lab.outside, directory, joinWords([this.laptop, 'bash', '-c', typed]))
     assert.ok(this.ssh, 'a page with a laptop needs serveSsh')
     const env = { ...this.ssh.env, SKEP_HOST: '', DOCKER_HOST: '' }
     return runInPageShell(this.lab.outside, directory, `mount --bind ${this.root}/hosts /etc/hosts && ${typed}`, env)

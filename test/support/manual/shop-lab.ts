@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { joinWords } from '#base/words.js'
 import { powerCut } from '../../lab/faults.js'
+import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { repositoryRoot } from '../../lab/lab-paths.js'
 import { backupToolsFolder, createCheapRepository, s3Credentials, s3ServerArguments } from '../data/backup-tools.js'
@@ -11,11 +12,32 @@ import { copyForAllUsers } from '../../lab/public-copy.js'
 import { NameServer } from '../networks/name-server.js'
 import { Pebble } from '../http/pebble.js'
 import { shopImages } from '../images/application-images.js'
-import { mirrorFlags, startMirror } from '../images/public-images.js'
+import { mirrorFlags, mirrorOf, startMirror } from '../images/public-images.js'
 import { uploadImage } from '../registries/upload-image.js'
 import type { PageLab } from './page-lab.js'
 
 const domain = 'shop.example.com'
+
+/** Copies the shop as into a reader's clone, and returns the clone. */
+export function cloneShop(pages: PageLab): string {
+  const clone = join(pages.root, 'home/skep')
+  copyForAllUsers(join(repositoryRoot, 'examples/shop'), join(clone, 'examples/shop'))
+  return clone
+}
+
+/** The command in place of a step on the laptop that a test cannot take. Undefined for other steps. */
+export function replaceLaptopStep(command: string, bucketCredentials: string): string | undefined {
+  // The lab's laptop has skep, and no npm registry. test/unit/link.test.ts covers this step.
+  if (command.startsWith('npm run link')) return 'true'
+  if (!command.startsWith('nano .env ~/s3.env')) return undefined
+  return `${joinWords(['printf', '%s', bucketCredentials])} >~/s3.env && sed -i 's/^DOMAIN=.*/DOMAIN=${domain}/' .env`
+}
+
+/** Puts the shop's images into the lab's mirror. */
+export async function uploadShopImages(lab: Lab): Promise<void> {
+  using mirror = new LabClient(lab.outside, `http://${mirrorOf(lab)}`, { address: lab.outside.publicAddress })
+  for (const makeRecipe of shopImages) await uploadImage(mirror, makeRecipe(), { hasIndex: true })
+}
 
 /** The lab for the README and the tutorial: a clone, servers, a domain, a certificate authority and a bucket. */
 export class ShopLab implements AsyncDisposable {
@@ -29,30 +51,28 @@ export class ShopLab implements AsyncDisposable {
   private ssh: Disposable | undefined
 
   constructor(private readonly pages: PageLab) {
-    this.clone = join(pages.root, 'home/skep')
+    this.clone = cloneShop(pages)
     this.home = join(pages.lab.outside.folder, 'home')
     this.s3Address = `${pages.lab.outside.ipv4}:9000`
   }
 
-  /** The daemons pull through `mirrorProxy`, if that address is given. */
-  async start(sshd: string, mirrorProxy?: string): Promise<void> {
+  async start(sshd: string): Promise<void> {
     const { pages, names } = this
     const { lab } = pages
-    copyForAllUsers(join(repositoryRoot, 'examples/shop'), join(this.clone, 'examples/shop'))
     await names.serveDaemons(lab.hosts)
     this.pebble = await Pebble.start({ host: lab.outside, nameServer: await names.serveHost(lab.outside) })
     mkdirSync(this.home, { recursive: true })
     // curl shows no progress on a reader's terminal, and trusts the authority there.
     writeFileSync(join(this.home, '.curlrc'), `silent\nshow-error\ncacert = ${await this.pebble.saveIssuingRoot()}\n`)
     await Promise.all([
-      this.serveImages(),
+      startMirror(lab).then(() => uploadShopImages(lab)),
       this.serveBucket(),
-      ...lab.hosts.map((host) => host.startDaemon(mirrorFlags(lab, mirrorProxy))),
+      ...lab.hosts.map((host) => host.startDaemon(mirrorFlags(lab))),
     ])
     this.ssh = await pages.serveSsh(sshd)
     this.pointDomainAt(lab.host(1))
     const acmeFlags = joinWords(this.pebble.swarmFlags)
-    pages.adaptCommand = (command) => this.adaptCommand(command, acmeFlags)
+    pages.adaptCommand = (command) => replaceLaptopStep(command, s3Credentials) ?? this.adaptCommand(command, acmeFlags)
   }
 
   pointDomainAt(...hosts: LabHost[]): void {
@@ -68,12 +88,6 @@ export class ShopLab implements AsyncDisposable {
 
   private async adaptCommand(command: string, acmeFlags: string): Promise<string> {
     const { lab } = this.pages
-    // The lab's laptop has skep, and no npm registry. test/unit/link.test.ts covers this step.
-    if (command.startsWith('npm run link')) return 'true'
-    if (command.startsWith('nano .env ~/s3.env')) {
-      writeFileSync(join(this.home, 's3.env'), s3Credentials)
-      return `sed -i 's/^DOMAIN=.*/DOMAIN=${domain}/' .env`
-    }
     if (command.startsWith('skep swarm init --from')) {
       await powerCut(lab, lab.host(1))
       this.pointDomainAt(lab.host(2))
@@ -81,14 +95,6 @@ export class ShopLab implements AsyncDisposable {
     return command
       .replace('swarm init ssh:', `swarm init ${acmeFlags} ssh:`)
       .replace('https://s3.example.com', `http://${this.s3Address}`)
-  }
-
-  private async serveImages(): Promise<void> {
-    const { lab } = this.pages
-    using mirror = new LabClient(lab.outside, `http://${await startMirror(lab)}`, {
-      address: lab.outside.publicAddress,
-    })
-    for (const makeRecipe of shopImages) await uploadImage(mirror, makeRecipe(), { hasIndex: true })
   }
 
   /** The server ends with the lab. */

@@ -73,7 +73,7 @@ export class BusyRegistry implements AsyncDisposable {
     await delay(systemClock, delayMs)
     if (pathname === '/token') return json(response, 200, { token, expires_in: 300 })
     if (incoming.headers.authorization !== `Bearer ${token}`) {
-      const challenge = `Bearer realm="http://${this.address}/token",service="lab"`
+      const challenge = `Bearer realm="${incoming.headers['x-forwarded-proto'] ?? 'http'}://${incoming.headers.host}/token",service="lab"`
       return refuse(response, 401, 'UNAUTHORIZED', 'authentication required', { 'WWW-Authenticate': challenge })
     }
     const nowMs = systemClock.monotonicMs()
