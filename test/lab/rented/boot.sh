@@ -9,11 +9,12 @@ disk=$2
 groups=("${@:3}")
 
 if [ $$ != 1 ]; then
-  for group in "${groups[@]}"; do echo $$ >"$group/cgroup.procs"; done
   read -r uptime _ </proc/uptime
-  exec unshare --pid --fork --mount --uts --ipc --cgroup --time --boottime "-${uptime%.*}" bash "$0" "$@"
+  exec unshare --pid --fork --mount --uts --ipc --time --boottime "-${uptime%.*}" bash "$0" "$@"
 fi
 
+# Only this process joins, because with version 2 systemd could hand down no controller from a group that has another.
+for group in "${groups[@]}"; do echo $$ >"$group/cgroup.procs"; done
 mount --mkdir "$disk" "$own/root"
 cd "$own/root"
 mount -t proc proc proc
@@ -52,5 +53,6 @@ hash -r
 umount -l /mnt
 mount --make-rshared /
 # The variable tells systemd to leave the kernel's settings, devices and clock alone.
-exec setpriv --bounding-set -sys_time,-sys_module,-sys_boot,-sys_rawio,-syslog,-wake_alarm,-mac_admin,-audit_control,-audit_read \
+exec unshare --cgroup \
+  setpriv --bounding-set -sys_time,-sys_module,-sys_boot,-sys_rawio,-syslog,-wake_alarm,-mac_admin,-audit_control,-audit_read \
   env -i container=lab /lib/systemd/systemd
