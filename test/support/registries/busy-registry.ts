@@ -30,6 +30,7 @@ export interface ManifestDownload {
 /**
  * A proxy that makes a registry of the lab behave like Docker Hub on a bad day. It wants a token and answers late. A
  * client's first request for each manifest or blob gets status 429, and so do all until `Retry-After` has passed.
+ * It stands behind the HTTPS of `LabInternet`.
  */
 export class BusyRegistry implements AsyncDisposable {
   readonly downloads: ManifestDownload[] = []
@@ -73,7 +74,7 @@ export class BusyRegistry implements AsyncDisposable {
     await delay(systemClock, delayMs)
     if (pathname === '/token') return json(response, 200, { token, expires_in: 300 })
     if (incoming.headers.authorization !== `Bearer ${token}`) {
-      const challenge = `Bearer realm="${incoming.headers['x-forwarded-proto'] ?? 'http'}://${incoming.headers.host}/token",service="lab"`
+      const challenge = `Bearer realm="https://${incoming.headers.host}/token",service="lab"`
       return refuse(response, 401, 'UNAUTHORIZED', 'authentication required', { 'WWW-Authenticate': challenge })
     }
     const nowMs = systemClock.monotonicMs()
