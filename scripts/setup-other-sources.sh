@@ -25,7 +25,6 @@ from_debian() {
   fi
   # The images on which examples/shop and examples/wordpress run in the lab.
   bash scripts/fetch-application-images.sh .cache/application-images || say "they could not be unpacked"
-  bash scripts/fetch-rented-server.sh .cache/rented-server || say "the lab's rented server could not be made"
   bash scripts/fetch-miniflux.sh .cache/application-images || say "Miniflux could not be unpacked"
 }
 # Beside the other sources, because each spends much of its time waiting for the network.

@@ -19,8 +19,14 @@ const trustStore = 'etc/ssl/certs/ca-certificates.crt'
 const bootTimeoutMs = 120_000
 
 export function skipWithoutRentedServers(context: Mocha.Context): void {
-  if (!existsSync(serverSystem)) skipWithout(context, '.cache/rented-server', 'run scripts/setup.sh --long')
+  if (!existsSync('/usr/bin/mmdebstrap')) skipWithout(context, 'mmdebstrap', 'run scripts/setup.sh --long')
   Minio.skipIfMissing(context)
+}
+
+/** It takes minutes once, and the gate has no use for it. So the set-up leaves it to the first test. */
+async function makeServerSystem(): Promise<void> {
+  const script = join(repositoryRoot, 'scripts/fetch-rented-server.sh')
+  await execOk('flock', [script, 'bash', script, dirname(serverSystem)], { env: process.env })
 }
 
 /** skep would make it on the laptop, which cannot download its parts. One process makes it, and the others wait. */
@@ -57,7 +63,7 @@ export class RentedServers implements AsyncDisposable {
 
   /** There is no server at first. Dispose the result before the lab. */
   static async create(lab: Lab, options: RentalOptions = {}): Promise<RentedServers> {
-    await makePackage()
+    await Promise.all([makeServerSystem(), makePackage()])
     for (const host of lab.hosts) host.cutOff()
     const rented = new RentedServers(lab, await LabInternet.start(lab, options.registryAddress), options)
     await rented.setUpLaptop()
