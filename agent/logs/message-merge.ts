@@ -10,7 +10,11 @@ export class MessageMerge<T> implements Disposable {
   private closed = false
   private wake: () => void = () => undefined
 
-  constructor(private readonly batchMax: number) {}
+  /** A batch ends at `batchMax` messages, or once their weights add up to 1. */
+  constructor(
+    private readonly batchMax: number,
+    private readonly weigh: (message: T) => number,
+  ) {}
 
   /** Adds a stream. An error ends only that stream. */
   add(source: AsyncIterable<T>): void {
@@ -30,7 +34,7 @@ export class MessageMerge<T> implements Disposable {
   /** Waits for at least one message, then returns all. Ends with the last stream. */
   async *batches(): AsyncGenerator<T[], void, undefined> {
     while (!this.closed) {
-      const taken = this.ready.splice(0, this.batchMax)
+      const taken = this.ready.splice(0, this.countBatch())
       if (taken.length > 0) {
         for (const one of taken) one.onTaken()
         yield taken.map(({ message }) => message)
@@ -49,6 +53,12 @@ export class MessageMerge<T> implements Disposable {
     this.closed = true
     for (const one of this.ready.splice(0)) one.onTaken()
     this.wake()
+  }
+
+  private countBatch(): number {
+    let weight = 0
+    const last = this.ready.slice(0, this.batchMax).findIndex(({ message }) => (weight += this.weigh(message)) >= 1)
+    return last < 0 ? this.batchMax : last + 1
   }
 
   private async pump(source: AsyncIterable<T>): Promise<void> {

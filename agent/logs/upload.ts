@@ -1,4 +1,4 @@
-import type { LogMessage } from '#model/control.js'
+import { logMessageBytesMax, type LogMessage } from '#model/control.js'
 import type { PublishLogsMessage } from '#wire/services/logbroker-service.js'
 import { MessageMerge } from './message-merge.js'
 import type { LogHooks } from './task-log.js'
@@ -18,12 +18,12 @@ export interface Upload extends Disposable {
   parts(): AsyncIterable<UploadPart>
 }
 
-/** The number of lines in one message. */
+/** The most lines in one message. A hundred parts of a very long line would be more than the leader accepts. */
 const batchMax = 100
 
 /** Sends the lines as they are read. */
 export class UnsortedUpload implements Upload {
-  private readonly merge = new MessageMerge<LogMessage>(batchMax)
+  private readonly merge = new MessageMerge<LogMessage>(batchMax, ({ data }) => data.length / logMessageBytesMax)
 
   add(read: (hooks: LogHooks) => AsyncIterable<LogMessage>): void {
     this.merge.add(read({}))

@@ -7,6 +7,7 @@ import { Queue } from '#base/queue.js'
 import type { LogMessage } from '#model/control.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { messageBytesMax } from '#wire/encoding/codec.js'
 import type { LogBrokerMethods, PublishLogsMessage, SubscriptionMessage } from '#wire/services/logbroker-service.js'
 import type { Client } from '#wire/service-table.js'
 import { systemClock } from '#sys/system-clock.js'
@@ -85,6 +86,18 @@ describe('logs of tasks', () => {
     lines()
       .map((line) => `${line.taskId} ${Buffer.from(line.data).toString().trimEnd()}`)
       .sort()
+
+  it('are sent in messages that the leader accepts, also if a line is very long', async () => {
+    tasks = [await withLog('t1', 'x'.repeat(2 * messageBytesMax))]
+    subscribe({})
+    await eventually('the end', () => ended.length === 1)
+    const sizes = published.map(({ messages }) => messages.reduce((sum, { data }) => sum + data.length, 0))
+    assert.ok(Math.max(...sizes) < messageBytesMax / 4)
+    assert.equal(
+      sizes.reduce((sum, size) => sum + size),
+      2 * messageBytesMax + 1,
+    )
+  })
 
   it('are sent completely, with their times and a message at the end', async () => {
     tasks = [
