@@ -51,6 +51,12 @@ describe('a file that was written for Compose', function () {
     assert.doesNotMatch((await host.trySkep('status', 'homepage')).stdout, /PROBLEM/)
   })
 
+  it("can hand the socket to a container by Docker's path, on a host without Docker", async () => {
+    const path = '/run/user/64123/docker.sock'
+    const inode = await host.docker('run', '--rm', '-v', `${path}:/engine`, 'busybox', 'stat', '-c', '%i', '/engine')
+    assert.equal(inode, String(statSync(host.socketPath).ino))
+  })
+
   it('gets no empty directory after its own has vanished', async () => {
     renameSync(data, `${data}.away`)
     const { code, stderr } = await deploy(2)
