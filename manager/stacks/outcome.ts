@@ -78,7 +78,10 @@ export function* judgeServices(
       // A rollback runs no program again that has ended for good.
       const isLeft =
         revision.cause === 'rollback' && mayEndWell(service.spec) && verdict.failure?.kind === 'not-restarted'
-      const downMaxMs = revision.faultsBefore?.services.includes(service.spec.name) ? failingMinMs : waitingMaxMs
+      // One that was down before may only have waited for what this revision corrects.
+      const staysDown =
+        revision.faultsBefore?.services.includes(service.spec.name) && !dependsOnChange(tx, stack, revision, service)
+      const downMaxMs = staysDown ? failingMinMs : waitingMaxMs
       const own = isLeft ? undefined : judgeUnchanged(tx, service, verdict, watch, downMaxMs)
       if (own) noteDown(result, service, nameService(tx, stack, service, own))
       else if (verdict.outcome !== 'completed' && !verdict.isUp)
@@ -112,6 +115,13 @@ export function* judgeUnchangedServices(
     yield
   }
   return { ...result, changed: { ...completed, message: boundText(remark, verdictLengthMax), isUp: true } }
+}
+
+function dependsOnChange(tx: ReadTx, stack: string, { number }: StoredRevision, { spec }: Service): boolean {
+  return (spec.before?.dependsOn ?? []).some(({ service }) => {
+    const entry = entriesOf(tx, stack, 'service', service).at(-1)
+    return entry?.revision === number && entry.action !== 'unchanged'
+  })
 }
 
 function noteDown(result: ServicesVerdict, service: Service, { message, failure, isUp }: Verdict): void {

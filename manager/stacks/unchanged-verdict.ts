@@ -1,5 +1,5 @@
 /* A migration can break a service that its deployment has not changed. So such a service counts too, but only if it is down. */
-import { failureOfTask } from '#model/monitoring/failure-of.js'
+import { awaitsTurn, failureOfTask } from '#model/monitoring/failure-of.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import type { Service } from '#model/service.js'
 import { defaultMonitorMs, trialMsOf } from '#model/services/lasting.js'
@@ -31,7 +31,9 @@ export function judgeUnchanged(
   // A global service without a node has all the tasks that it can have.
   if (best === 'lasted' || (best === 'none' && verdict.isUp)) return undefined
   if (verdict.failure && (best === 'none' || verdict.failure.kind === 'restarting')) return { ...verdict, isUp: false }
-  if (watch.hasHeld(`${service.id} down`, best === 'up' ? waitingMaxMs : downMaxMs))
+  // The time for its start begins when its turn has come.
+  const phase = tx.tasksByService(service.id).some(awaitsTurn) ? 'waits' : 'down'
+  if (watch.hasHeld(`${service.id} ${phase}`, best === 'up' ? waitingMaxMs : downMaxMs))
     return failedWith(explainDown(tx, service))
   return best === 'up'
     ? { outcome: 'running', message: 'its tasks have just started', isUp: true }

@@ -219,6 +219,21 @@ describe('the judge', () => {
     assert.deepEqual([shop.revision(3).failure?.kind, shop.revision(4).rollbackTo], ['site-fails', 2])
   })
 
+  it('gives a service the time to start that has only waited for the one which a deployment corrects', async () => {
+    await using shop = await startShop()
+    const dependsOn = [{ service: 'shop_api', condition: 'service_started', restart: false, optional: false } as const]
+    const front = member('web', 'web:1', { before: { dependsOn, preStart: [] } })
+    shop.manager.agent.behave = ({ spec }) =>
+      spec.container?.image === 'api:2' ? 'run' : spec.container?.image === 'web:1' ? 'hang' : 'reject'
+    await shop.deploy({ services: [member('api', 'api:1'), front], defaults: true })
+    await shop.settle()
+    await shop.deploy({ services: [member('api', 'api:2'), front] })
+    await shop.settle()
+    assert.deepEqual(shop.outcomes(), ['1 deploy failed', '2 deploy running'])
+    await shop.manager.pass(120_000, 5_000)
+    assert.equal(shop.outcomes()?.at(-1), '2 deploy failed', 'it has no more time than any other')
+  })
+
   it('leads back to a first version whose site has never answered, but not to a failed fix', async () => {
     await using never = await startSite({ first: 'web:500' })
     await never.deploy(worker('worker:2'))
