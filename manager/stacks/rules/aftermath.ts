@@ -1,6 +1,8 @@
 /* Finds what a rollback has left behind. Commands, problems, alerts and the dashboard all read this. */
 import { isUndoActor } from '#model/access/actor.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
+import { lastingSourceOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
+import type { ServiceId } from '#model/ids.js'
 import { hasKind, isUnschedulable, withoutOutput, type Failure } from '#model/monitoring/failure.js'
 import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { awaitedNamesOf, isJobMode, type ServiceSpec } from '#model/service.js'
@@ -72,9 +74,7 @@ export function findAftermath(tx: ReadTx, stack: string): Aftermath | undefined 
     ...(keptClosed !== '' && { keptClosed }),
     keptServices: listKeptServices(tx, stack, target),
     migrations,
-    data: [...new Set(specs.flatMap(listWrittenMounts).map(({ source }) => source))]
-      .filter((name) => !returned.includes(name))
-      .sort(),
+    data: [...new Set(specs.flatMap(nameWrittenData))].filter((name) => !returned.includes(name)).sort(),
     hasOutsideDatabase: reach ? reach === 'elsewhere' : namesOnlyOutsideDatabases(specs),
     ...(snapshot && mayHelp && { snapshot: describeSnapshot(snapshot) }),
     ...(beforeCommand && { beforeCommand }),
@@ -157,6 +157,16 @@ function findCommandMoment(
 
 function findReplacedData(tx: ReadTx, stack: string, { number }: StoredRevision): StackSnapshot | undefined {
   return listSnapshots(tx, stack).find(({ cause, beforeRevision }) => cause === 'rollback' && beforeRevision === number)
+}
+
+/** The name of a default volume has its slot. */
+function nameWrittenData(spec: ServiceSpec): string[] {
+  const users = Array.from({ length: slotCountOf(spec) || 1 }, (_, at) =>
+    volumeUserOf({ id: '' as ServiceId, spec }, at + 1),
+  )
+  return listWrittenMounts(spec).flatMap(({ source }) =>
+    users.map((user) => lastingSourceOf(user, source)?.name ?? source),
+  )
 }
 
 const nameData = ({ description }: StackSnapshot): string[] =>

@@ -102,6 +102,15 @@ describe('the verdict on going back', function () {
     assert.match(await swarm.skep('stack rollback --data --plan shop', 2), /before revision 4/)
   })
 
+  it('names a default volume as it is on its node', async () => {
+    await giveDefaults()
+    const own = { ...db, volumes: ['/var/lib/postgresql/data'] }
+    await deploy({ db: own, web: { image: 'web:1' } })
+    breakWith('bad:1')
+    const report = await deploy({ db: own, web: { image: 'bad:1' } }, 1)
+    assert.match(report, /The data in shop_db\.var-lib-postgresql-data\.1 did not go back\./)
+  })
+
   it('names the data and the snapshot if a start script has broken the earlier version', async () => {
     await giveDefaults()
     await deploy({ db, web: { image: 'web:1', ...uploads } })
