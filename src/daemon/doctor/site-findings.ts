@@ -19,10 +19,22 @@ export function withSiteFindings(report: DoctorReport, sites: readonly Site[]): 
   )
   const others = (report.Services ?? []).filter(({ Level, Check }) => Level !== 'ok' || !passedChecks.includes(Check))
   const unexplained = failing.filter(({ ServiceID = '' }) => !troubled.has(ServiceID))
-  const added = [...groupBy(unexplained, ({ Service, Detail }) => `${Service} ${Detail}`).values()].flatMap(
-    describeSites,
-  )
+  let lastIncident = Math.max(0, ...findingsOf(report).map(({ Incident = 0 }) => Incident))
+  const added = [...groupBy(unexplained, ({ Service, Detail }) => `${Service} ${Detail}`).values()].flatMap((alike) => {
+    const at = others.findIndex((one) => alike.some((site) => hasFailedFor(one, site)))
+    const deployment = others[at]
+    if (!deployment) return describeSites(alike)
+    const Incident = deployment.Incident ?? ++lastIncident
+    others[at] = { ...deployment, Incident }
+    return describeSites(alike).map((one) => ({ ...one, Incident, IsEffect: true }))
+  })
   return { ...report, Services: [...others, ...added] }
+}
+
+/** Whether the finding is about a deployment that has failed because of this site. */
+function hasFailedFor({ Level, Subject, Failure }: Finding, site: Site): boolean {
+  const isOfStack = Level === 'problem' && Subject?.Kind === 'stack' && Subject.ID === site.Stack
+  return isOfStack && Failure?.Kind === 'site-fails' && Failure.Name === siteName(site)
 }
 
 /** One finding for the sites of a service that fail alike. */

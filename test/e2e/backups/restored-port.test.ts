@@ -43,5 +43,6 @@ describe("the restore of a stack of Docker's client", function () {
     assert.equal(restore.code, 1, restore.stdout + restore.stderr)
     const status = await host.trySkep('status', 'shop')
     assert.match(status.stdout, /6000\/tcp +NO ANSWER/)
+    assert.match(status.stdout, /\s1\sproblem,/)
   })
 })

@@ -4,6 +4,7 @@ import { groupPorts, type Port } from '#daemon/sites/port-kinds.js'
 import { hasOwnProblem, selectFindings } from '#daemon/status/stack-findings.js'
 import { readStatus, type StatusDeps } from '#daemon/status/status.js'
 import type { DoctorReport, Finding } from '#model/monitoring/doctor-report.js'
+import { withoutEffects } from '#model/monitoring/incidents.js'
 import type { Site } from '#model/monitoring/site.js'
 import { TestManager } from '../../support/cluster/manager-loops.js'
 
@@ -124,6 +125,31 @@ describe('the status of stacks', () => {
     assert.deepEqual(
       withSiteFindings({ Hosts: [], Between: [], Services }, sites).Services?.map(({ Message }) => Message),
       ['a is down', 'b starts', 'b does not answer at port 80/tcp: why.'],
+    )
+  })
+
+  it('counts a site and the deployment that has failed for it as one problem', () => {
+    const site = (Address: string): Site => ({
+      Kind: 'port',
+      Address,
+      Service: 'shop_web',
+      ServiceID: 'web',
+      Stack: 'shop',
+      State: 'fails',
+      Detail: 'why',
+    })
+    const Failure = { Kind: 'site-fails', Name: 'port 80/tcp' } as const
+    const Services = [problem('it has failed', { ...about('stack', 'shop'), Code: 'deployment-failed', Failure })]
+    const countProblems = (Address: string): number[] => {
+      const all = withSiteFindings({ Hosts: [], Between: [], Services }, [site(Address)]).Services ?? []
+      return [all.length, withoutEffects(all).length]
+    }
+    assert.deepEqual(
+      [countProblems('80/tcp'), countProblems('81/tcp')],
+      [
+        [2, 1],
+        [2, 2],
+      ],
     )
   })
 
