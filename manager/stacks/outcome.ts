@@ -78,7 +78,7 @@ export function* judgeServices(
       // A rollback runs no program again that has ended for good.
       const isLeft =
         revision.cause === 'rollback' && mayEndWell(service.spec) && verdict.failure?.kind === 'not-restarted'
-      // One that was down before may only have waited for what this revision corrects.
+      // A service that was down before gets the full time if it depends on a changed one, because it may have waited for that.
       const staysDown =
         revision.faultsBefore?.services.includes(service.spec.name) && !dependsOnChange(tx, stack, revision, service)
       const downMaxMs = staysDown ? failingMinMs : waitingMaxMs

@@ -78,13 +78,15 @@ async function measure(
   return figures
 }
 
-/** Playwright's own waits look only twice a second, so the page looks at each frame. */
+/** Waits until the page shows the text. It checks at each frame, because Playwright's own waits check only twice a second. */
 async function open(page: Page, path: string, text: string): Promise<void> {
   await page.goto(path)
-  await page.evaluate(`new Promise(function look(resolve) {
-    if (document.querySelector('main')?.textContent.includes(${JSON.stringify(text)})) resolve()
-    else requestAnimationFrame(() => look(resolve))
-  })`)
+  await page.evaluate(`(async () => {
+    while (!document.querySelector('main')?.textContent.includes(${JSON.stringify(text)})) {
+      if (performance.now() > 30000) throw new Error('the page has not shown its text within 30 s')
+      await new Promise(requestAnimationFrame)
+    }
+  })()`)
 }
 
 /** The site begins to answer 500, and no task changes. */

@@ -23,7 +23,7 @@ import { ServerDisk } from './server-disk.js'
 /** scripts/fetch-rented-server.sh makes it. */
 export const serverSystem = join(repositoryRoot, '.cache/rented-server/root')
 
-/** What the kernel leaves of 2 GiB. */
+/** A server with 2 GiB has this much for programs. Its kernel takes the rest. */
 const memoryBytes = 1960 * 2 ** 20
 /** The default of `vm.dirty_ratio`. */
 const unwrittenBytes = memoryBytes / 5
@@ -42,7 +42,7 @@ const sharedOf = (host: LabHost): string => join(host.folder, 'shared')
 export interface ServerOrder {
   /** The default is 40 GB. */
   diskBytes?: number
-  /** What the provider adds to the system, by path. */
+  /** Further files of the server, such as the owner's ssh key: the content of each, by its path. */
   files: Record<string, string>
 }
 

@@ -18,7 +18,7 @@ const serviceNames = [...registryNames, s3Name, acmeName]
 export const bucketCredentials = 'AWS_ACCESS_KEY_ID=root-key\nAWS_SECRET_ACCESS_KEY=root-key-secret\n'
 
 /**
- * What a server and a laptop need of the internet, on the lab's outside machine and under the real names: a name server,
+ * Stands in for the internet. The lab's outside machine runs these services under their real names: a name server,
  * an empty Docker Hub, Let's Encrypt, and the bucket `backups` at s3.example.com. Nothing leaves the lab.
  */
 export class LabInternet implements AsyncDisposable {
@@ -93,7 +93,7 @@ backend registry
   }
 }
 
-/** The name's own lines count, or else those of a wildcard. */
+/** Returns the addresses that the file gives to this name, or else to a wildcard that matches it. */
 function lookUp(path: string, name: string): string[] {
   const text = existsSync(path) ? readFileSync(path, 'utf8') : ''
   const lines = text.split('\n').map((line) => line.trim().split(/\s+/))

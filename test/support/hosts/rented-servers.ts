@@ -140,7 +140,7 @@ export class RentedServers implements AsyncDisposable {
     return this.lab.outside.runOk(this.laptop, ['bash', '-ec', script], { timeoutMs })
   }
 
-  /** The same as root on a server. */
+  /** Runs a script as root on the server `hostN`, by ssh from the laptop. */
   ssh(n: number, script: string): Promise<string> {
     const options = ['ConnectTimeout=5', 'ServerAliveInterval=5', 'BatchMode=yes'].flatMap((one) => ['-o', one])
     return this.onLaptop(joinWords(['ssh', ...options, `root@host${n}`, script]))
