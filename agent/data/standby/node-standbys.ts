@@ -187,7 +187,7 @@ export class NodeStandbys {
     return { afterMs, ...(stamp !== undefined && { stamp }) }
   }
 
-  /** The copies that only save work come before those that outlive a host. */
+  /** The copies that only save work come before those that outlive a host, and large ones before small ones. */
   private listYielding(): Yielding[] {
     const instead = (id: string, drop: () => Promise<void>) => (): Promise<void> => {
       this.jobs.get(id)?.cancel.abort(new NoRoomError('the copy has given its room to other data'))
@@ -204,7 +204,9 @@ export class NodeStandbys {
       size,
       giveUp: instead(id, () => this.source.dropLocalCopy(id)),
     }))
-    return [...ofStandby('spare'), ...ofPrimary, ...ofStandby('good')]
+    return [ofStandby('spare'), ofPrimary, ofStandby('good')].flatMap((some) =>
+      some.sort((a, b) => b.size.bytes - a.size.bytes),
+    )
   }
 
   private async dropGood(copies: StandbyCopies): Promise<void> {

@@ -3,7 +3,7 @@ import { internal } from '#base/errors.js'
 import { quoteEntryName } from '#base/tar/reader.js'
 
 /** The share of the free space and of the free inodes that is left to containers and the daemon's own state. */
-const reservedShare = 0.1
+export const reservedShare = 0.1
 const reservedBytesMax = 5 * 1024 ** 3
 /** Others write to the disk too, so its free space is read again after this much. */
 const checkEveryBytes = 16 * 1024 * 1024
@@ -70,7 +70,9 @@ export function fitsBesideReserve(size: { bytes: number; inodes: number }, disk:
   return hasInodes && size.bytes <= freeBytes - reserveFrom(freeBytes)
 }
 
-const reserveFrom = (freeBytes: number): number => Math.min(reservedBytesMax, Math.floor(freeBytes * reservedShare))
+/** The bytes that an archive or a copy leaves of those that are free at its start. */
+export const reserveFrom = (freeBytes: number): number =>
+  Math.min(reservedBytesMax, Math.floor(freeBytes * reservedShare))
 
 function noSpace(cause: string): Error {
   return internal(`no space left on device: ${cause}: free space with "skep system prune", or enlarge the disk`)

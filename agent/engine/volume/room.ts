@@ -1,8 +1,14 @@
+/*
+ * There are two rules. What skep keeps by itself (snapshots, default standby copies, the bin) leaves the disk's reserve to
+ * containers, and is deleted once they need it. What has to be written (live data, a backup's patch, a copy that somebody
+ * has asked for) may use the reserve, but leaves a share of what was free.
+ */
 import type { StatsFs } from 'node:fs'
 import { statfs } from 'node:fs/promises'
 import { humanSize } from '#base/byte-size.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { errnoOf, kindOf, StatusError } from '#base/errors.js'
+import { reservedShare, reserveFrom } from '../snapshot/disk-reserve.js'
 import { addSpare, findReserve, freeSpare, type Claim } from '../snapshot/spare-room.js'
 import { statWithoutLoans } from './borrowed-room.js'
 import type { TreeSize } from './tree-size.js'
@@ -11,16 +17,16 @@ export type { Claim }
 
 const checkEveryMs = 50
 
-/** The share of the free space and inodes that a copy leaves to containers and the daemon's own state. */
-const reservedShare = 0.1
-const reservedBytesMax = 5 * 1024 ** 3
-const reservedInodesMax = 100_000
+/**
+ * The reserve has to last only until copies are deleted, so it does not grow with the disk. It is what PostgreSQL's log
+ * grows by between two checkpoints. A small disk reserves `lowShare` of its size.
+ */
+const reserveMax: TreeSize = { bytes: 1024 ** 3, inodes: 100_000 }
+/** A new copy leaves this many times the reserve free, so that it does not have to go at once. */
+const headroom = 1.25
 
 /** With less than this share of its bytes or inodes free, a disk is reported as filling. */
 export const lowShare = 0.1
-
-/** A yielding copy leaves more than `isBelowWarning` asks for, so that it does not have to go at once. */
-const yieldingShare = lowShare * 1.5
 
 /** A copy does not fit. Its kind is not `exhausted`, because callers try again after that. */
 export class NoRoomError extends StatusError {
@@ -67,13 +73,12 @@ export async function findRoom(folder: string, claim: Claim): Promise<Room> {
 /** Returns the largest tree that fits beside the kept data. */
 export async function findFreeRoom(folder: string, claim: Claim): Promise<Room> {
   const stats = await statfs(folder)
-  const ofYielding = { bytes: stats.blocks * stats.bsize * yieldingShare, inodes: stats.files * yieldingShare }
-  return roomOf(stats, claim === 'yielding' ? ofYielding : await findReserve(folder, claim))
+  return roomOf(stats, claim === 'yielding' ? reserveOf(stats, headroom) : await findReserve(folder, claim))
 }
 
 function roomOf({ bavail, bsize, files, ffree }: StatsFs, reserve: TreeSize): Room {
   const free = { bytes: bavail * bsize, inodes: ffree }
-  const reservedBytes = Math.max(reserve.bytes, Math.min(reservedBytesMax, free.bytes * reservedShare))
+  const reservedBytes = Math.max(reserve.bytes, reserveFrom(free.bytes))
   return {
     bytes: Math.max(0, free.bytes - reservedBytes),
     // File systems that make inodes on demand report none.
@@ -137,27 +142,24 @@ export function countReserves(stats: StatsFs): number {
   )
 }
 
-/** Whether the file system of `folder` is so full that kept data may soon have to go, by any of the rules. */
+/** Whether the file system of `folder` is so full that it may soon be reported as filling. */
 export async function isBelowWarning(folder: string): Promise<boolean> {
   const { bavail, blocks, ffree, files } = await statfs(folder)
-  return bavail < blocks * lowShare * 1.25 || ffree < files * lowShare * 1.25
+  return bavail < blocks * lowShare * headroom || ffree < files * lowShare * headroom
 }
 
 /** Returns the largest tree that leaves the disk well short of nearly full, so that no kept data has to go for it. */
 export async function findRoomToKeep(folder: string): Promise<TreeSize> {
-  return findRoomAboveReserve(await statfs(folder), 1.25)
-}
-
-function findRoomAboveReserve(stats: StatsFs, factor: number): TreeSize {
-  const { bytes, inodes } = reserveOf(stats, factor)
+  const stats = await statfs(folder)
+  const { bytes, inodes } = reserveOf(stats, headroom)
   return { bytes: stats.bavail * stats.bsize - bytes, inodes: stats.files > 0 ? stats.ffree - inodes : Infinity }
 }
 
 /** With a factor of 1, it is the free room below which a disk is nearly full. */
 export function reserveOf({ blocks, bsize, files }: StatsFs, factor: number): TreeSize {
   return {
-    bytes: factor * Math.min(reservedBytesMax, blocks * bsize * reservedShare),
-    inodes: factor * Math.min(reservedInodesMax, files * reservedShare),
+    bytes: factor * Math.min(reserveMax.bytes, blocks * bsize * lowShare),
+    inodes: factor * Math.min(reserveMax.inodes, files * lowShare),
   }
 }
 
@@ -165,7 +167,7 @@ export function reserveOf({ blocks, bsize, files }: StatsFs, factor: number): Tr
 export async function watchRoom(folder: string, clock: Clock): Promise<{ signal: AbortSignal } & Disposable> {
   const atStart = await statfs(folder)
   // Half of what `checkRoom` keeps, so that a copy which it has admitted can end.
-  const reservedBlocks = Math.min(reservedBytesMax / atStart.bsize, atStart.bavail * reservedShare) / 2
+  const reservedBlocks = reserveFrom(atStart.bavail * atStart.bsize) / atStart.bsize / 2
   const full = new AbortController()
   let timer: Timer | undefined
   let isDisposed = false

@@ -7,7 +7,7 @@ import { listMounts } from '../kernel/mount.js'
 import { diskOf } from '../kernel/own-disk.js'
 import { yieldRoom, type YieldingRoom } from '../snapshot/spare-room.js'
 import { waitForFreedRoom } from './kept/freed-room.js'
-import { isBelowWarning, lowShare } from './room.js'
+import { isNearlyFull, reserveOf } from './room.js'
 import { sumSizes, type TreeSize } from './tree-size.js'
 
 /** A part of a default standby copy on this node. */
@@ -17,7 +17,7 @@ export interface Yielding {
   giveUp(): Promise<void>
 }
 
-/** The next look comes before a writer of this speed can have the disk reported as filling. */
+/** The next look comes before a writer of this speed can have reached the disk's reserve. */
 const fastestBytesPerMs = 2e6
 const [periodMinMs, periodMaxMs] = [200, 60_000]
 /** After a look that has not helped, because a copy may have to stay for days. */
@@ -95,10 +95,11 @@ export class YieldingCopies implements YieldingRoom {
   /** Returns the time until the next look. */
   private async look(): Promise<number> {
     const { root } = this.deps.volumes
-    const hasRoom = async (): Promise<boolean> => !(await isBelowWarning(root))
+    const hasRoom = async (): Promise<boolean> => !(await isNearlyFull(root))
     if (!(await hasRoom())) await this.free(root, hasRoom)
     if (!(await hasRoom())) return retryMs
-    const { bavail, blocks, bsize } = await statfs(root)
-    return Math.min(periodMaxMs, Math.max(periodMinMs, ((bavail - blocks * lowShare) * bsize) / fastestBytesPerMs))
+    const stats = await statfs(root)
+    const spareBytes = stats.bavail * stats.bsize - reserveOf(stats, 1).bytes
+    return Math.min(periodMaxMs, Math.max(periodMinMs, spareBytes / fastestBytesPerMs))
   }
 }

@@ -3,10 +3,10 @@ import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import { ExpiryClock } from '#base/clock-watch.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { Logger } from '#base/log.js'
-import { offerRoom, type Claim } from '../../snapshot/spare-room.js'
+import { measureYielding, offerRoom, type Claim } from '../../snapshot/spare-room.js'
 import { statWithoutLoans } from '../borrowed-room.js'
 import { countReserves, isBelowReserve, lowShare, reserveOf } from '../room.js'
-import type { TreeSize } from '../tree-size.js'
+import { sumSizes, type TreeSize } from '../tree-size.js'
 import { isSnapshot, wasUsedBriefly } from './kept-order.js'
 import type { KeptRecord } from './kept-record.js'
 import type { KeptRoom } from './kept-room.js'
@@ -26,8 +26,11 @@ const periodMaxMs = 60_000
 const nearlyLowShare = lowShare * 1.05
 /** A copy may turn out a little larger than it was measured. */
 const copyMargin = 1.1
-/** With less than this part of its reserve free, a disk is full, and keeps only what would not relieve it. */
-const fullReserves = 0.1
+/**
+ * With less than this part of its reserve free, a disk is full, and keeps only what would not relieve it. A little
+ * further, its node would take no tasks.
+ */
+const fullReserves = 0.25
 /** To be a relief, a deletion has to add this share to the free room. */
 const reliefShare = 0.1
 
@@ -152,7 +155,8 @@ export class KeptSweeper implements AsyncDisposable {
     const isAboveWarning = async (): Promise<boolean> => {
       const now = await statWithoutLoans(folder)
       const missingBytes = (now.blocks * nearlyLowShare - now.bavail) * bsize
-      return missingBytes <= 0 || missingBytes <= (await room.measure(folder)).atLeast.bytes
+      if (missingBytes <= 0) return true
+      return missingBytes <= sumSizes([(await room.measure(folder)).atLeast, ...(await measureYielding(folder))]).bytes
     }
     if (room.store.listAll().some(mayCauseWarning) && !(await isAboveWarning()))
       await room.free(folder, isAboveWarning, mayCauseWarning)
