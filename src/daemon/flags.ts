@@ -45,7 +45,7 @@ export const daemonFlags = {
   'default-runtime': flag.string(
     'The --runtime of containers that set none (default: crun, or runc if crun does not work)',
   ),
-  'default-shm-size': flag.bytes('The --shm-size of containers that set none (default: 64 MiB)'),
+  'default-shm-size': flag.bytes('The --shm-size of containers that set none (default: half of their memory)'),
   'default-stop-timeout': flag.int('Set the default container stop timeout in seconds (0 to terminate immediately)', {
     default: 10,
   }),

@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { totalmem } from 'node:os'
 import { spawnSync } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -32,6 +33,24 @@ describe('settings of containers on the real kernel', function () {
     return id
   }
   const remove = (id: string): Promise<void> => host.engine.remove(id, { force: true, volumes: true, link: false })
+
+  it('gives /dev/shm half of the memory that a container may use, unless it asks for a size', async () => {
+    const { engine } = host
+    const mebibyte = 2 ** 20
+    const size = ['sh', '-c', 'grep " /dev/shm " /proc/mounts']
+    assert.match(await run(size, { HostConfig: { Memory: 512 * mebibyte } }), /size=262144k/)
+    const halfOfHost = Math.floor(totalmem() / 2 / mebibyte) * mebibyte
+    for (const [HostConfig, bytes] of [
+      [{}, halfOfHost],
+      [{ Memory: 4 * totalmem() }, halfOfHost],
+      [{ Memory: 32 * mebibyte }, 64 * mebibyte],
+      [{ ShmSize: mebibyte }, mebibyte],
+    ] as const) {
+      const { Id: id = '' } = await engine.create('sized', { Image: 'busybox', HostConfig })
+      assert.equal((await engine.inspect(id, { size: false })).HostConfig?.ShmSize, bytes)
+      await remove(id)
+    }
+  })
 
   it('shares memory only with containers that may have it', async () => {
     const { engine } = host

@@ -36,7 +36,8 @@ export interface EngineSettings {
   stopTimeoutSeconds: number
   /** The parent cgroup of containers. By default it is created for the exec root. */
   cgroupParent?: string
-  defaultShmBytes: number
+  /** By default, the size of /dev/shm follows the memory that the container may use. */
+  defaultShmBytes?: number
   defaultIpcMode: 'private' | 'shareable'
   /** By default, Docker's mode for this host's version of cgroups. */
   defaultCgroupNamespace?: 'private' | 'host'
@@ -67,7 +68,6 @@ export interface EngineSettings {
 
 export const defaultEngineSettings: EngineSettings = {
   stopTimeoutSeconds: 10,
-  defaultShmBytes: 64 * 1024 * 1024,
   defaultIpcMode: 'private',
   defaultUlimits: [],
   noNewPrivileges: false,

@@ -118,6 +118,15 @@ export const allowedDifferences: readonly AllowedDifference[] = [
     reason: 'Only a file for a swarm has them.',
   },
   {
+    compose: 'Without `shm_size`, `/dev/shm` has 64 MiB.',
+    skep: "It has half of the container's memory limit, or else of the host's memory, if that is more.",
+    reason: "PostgreSQL's parallel queries and `VACUUM` fail with 64 MiB. Only used pages count as memory.",
+    explains({ fact, docker, skep = '' }) {
+      const kibibytes = Number(/size=(\d+)k/.exec(skep)?.[1])
+      return fact === 'mount /dev/shm' && kibibytes > 65536 && skep.replace(/size=\d+k/, 'size=65536k') === docker
+    },
+  },
+  {
     compose: 'All containers run on one host.',
     skep: 'Replicas without shared local data spread. One without data leaves a host that is down, and starts from its image.',
     reason: 'The service survives the host. A constraint keeps it on one.',

@@ -2,6 +2,7 @@ import { invalid, kindOf, messageOf } from '#base/errors.js'
 import type { HostConfig } from '#model/engine-api/container.js'
 import { formatPlatform, hostPlatform, parsePlatform, platformPreference } from '../../image/descriptor.js'
 import { mergeLogConfig, validateLogConfig } from '../../log-drivers/options.js'
+import { defaultShmBytes } from '../../runtime/bundle/mounts.js'
 import { securityFlag, writableCgroups } from '../../runtime/bundle/process.js'
 import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
@@ -17,7 +18,7 @@ export function hostDefaults(context: EngineContext, asked: HostConfig): HostCon
     ...withSwapLimit(asked),
     PidsLimit: (asked.PidsLimit ?? 0) > 0 ? (asked.PidsLimit as number) : null,
     NetworkMode: mainNetwork(asked),
-    ShmSize: asked.ShmSize || context.settings.defaultShmBytes,
+    ShmSize: asked.ShmSize || (context.settings.defaultShmBytes ?? chooseShmBytes(context, asked)),
     IpcMode: asked.IpcMode || context.settings.defaultIpcMode,
     CgroupnsMode: asked.CgroupnsMode || defaultCgroupNamespace(context, asked),
     RestartPolicy: {
@@ -34,6 +35,15 @@ export function hostDefaults(context: EngineContext, asked: HostConfig): HostCon
         SecurityOpt: [...(asked.SecurityOpt ?? []), 'no-new-privileges'],
       }),
   }
+}
+
+/**
+ * Half of the memory, as a host gives its own /dev/shm. Docker's 64 MiB are too few for the parallel work of PostgreSQL. Only
+ * used pages cost memory. With all of it, a program that asks for too much would be killed instead of getting an error.
+ */
+function chooseShmBytes({ host }: EngineContext, asked: HostConfig): number {
+  const mebibytes = Math.floor(Math.min(asked.Memory || Infinity, host.memoryBytes) / 2 / 2 ** 20)
+  return Math.max(defaultShmBytes, mebibytes * 2 ** 20)
 }
 
 /**
