@@ -34,6 +34,7 @@ export function beginRecovery(
       name,
       backupId: backup?.id ?? '',
       backupTimeMs: backup?.timeMs ?? 0,
+      backupRevision: backup?.revision ?? 0,
       phase: 'waiting',
       error: '',
     }

@@ -22,7 +22,12 @@ export async function planStacks(
     if (backup) {
       const saved = await catalog.readStack(backup.id)
       const { newerData, notes, doubts } = compareUnrecorded(view, saved, unrecorded, untilMs)
-      const Backup = { ID: backup.id, Time: new Date(backup.timeMs).toISOString(), Bytes: backup.bytes }
+      const Backup = {
+        ID: backup.id,
+        Time: new Date(backup.timeMs).toISOString(),
+        Bytes: backup.bytes,
+        ...(backup.revision > 0 && { Revision: backup.revision }),
+      }
       const Notes = [...doubts, ...notes, ...describeShortfalls(withNewerData(saved, newerData), [])]
       stacks.push({ Name, Backup, Notes })
     } else if (listServicesOf(view, Name).length > 0)

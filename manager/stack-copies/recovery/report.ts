@@ -68,6 +68,7 @@ export function reportRecovery(tx: ReadTx, readVerdict: ReadVerdict): RecoveryRe
         return {
           Name: stack.name,
           ...(stack.backupId !== '' && { BackupTime: new Date(stack.backupTimeMs).toISOString() }),
+          ...(stack.backupRevision && { BackupRevision: stack.backupRevision }),
           RestoredBytes: parts.reduce(
             (sum, part) => sum + (part.state === 'planned' ? part.stagedBytes : part.bytes),
             0,

@@ -81,6 +81,7 @@ function advanceStack(
       error: '',
       backupId: restore.backupId,
       backupTimeMs: restore.backupTimeMs,
+      ...(restore.backupId !== backupId && { backupRevision: 0 }),
       notes: [...new Set([...notes, ...restore.notes.map(asSentence)])],
     }
   if (phase === 'waiting' || phase === 'failed') return {}

@@ -41,6 +41,8 @@ export interface RecoveredStack {
   /** Empty if there is no backup. */
   backupId: string
   backupTimeMs: number
+  /** The revision whose code the backup has. 0 or absent if that is not known. */
+  backupRevision?: number
   /**
    * Tasks start only once the stack is `back`. It is `compared` when `keptSources` is known, and then waits until nodes have
    * those. After a failure, a user's own restore brings it back.
@@ -102,7 +104,7 @@ export interface RecoveryPlan {
     /** Empty for the services outside of stacks. */
     Name: string
     /** Absent if the stack has none. */
-    Backup?: { ID: string; Time: string; Bytes: number }
+    Backup?: { ID: string; Time: string; Bytes: number; Revision?: number }
     Notes: string[]
   }[]
   /** Sentences about the data outside services. */
@@ -136,6 +138,8 @@ export interface StackRecoveryReport {
   State: 'restoring' | 'starting' | 'running' | 'blocked'
   /** In RFC 3339. Absent unless the stack comes from a backup. */
   BackupTime?: string
+  /** The revision whose code the backup has, if that is known. */
+  BackupRevision?: number
   RestoredBytes: number
   TotalBytes: number
   Images?: ImageProgressJson

@@ -6902,6 +6902,9 @@ export namespace skep {
             /** RecoveredStack hasBegun. */
             hasBegun?: (boolean|null);
 
+            /** RecoveredStack backupRevision. */
+            backupRevision?: (number|null);
+
             /**
              * Creates a new RecoveredStack instance using the specified properties.
              * @param [properties] Properties to set
@@ -6969,6 +6972,9 @@ export namespace skep {
 
                 /** RecoveredStack hasBegun */
                 hasBegun?: (boolean|null);
+
+                /** RecoveredStack backupRevision */
+                backupRevision?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

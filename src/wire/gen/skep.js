@@ -10497,12 +10497,19 @@ export const skep = $root.skep = (() => {
             RecoveredStack.prototype.foundData = $util.emptyArray;
             RecoveredStack.prototype.confirmedSources = $util.emptyArray;
             RecoveredStack.prototype.hasBegun = null;
+            RecoveredStack.prototype.backupRevision = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(RecoveredStack.prototype, "_hasBegun", {
                 get: $util.oneOfGetter($oneOfFields = ["hasBegun"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RecoveredStack.prototype, "_backupRevision", {
+                get: $util.oneOfGetter($oneOfFields = ["backupRevision"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -10547,6 +10554,8 @@ export const skep = $root.skep = (() => {
                         writer.uint32(90).string(message.confirmedSources[i]);
                 if (message.hasBegun != null)
                     writer.uint32(96).bool(message.hasBegun);
+                if (message.backupRevision != null)
+                    writer.uint32(104).uint32(message.backupRevision);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10678,6 +10687,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.hasBegun = reader.bool();
                             message._hasBegun = "hasBegun";
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            message.backupRevision = reader.uint32();
+                            message._backupRevision = "backupRevision";
                             continue;
                         }
                     }

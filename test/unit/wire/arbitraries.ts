@@ -801,6 +801,7 @@ export const anyCluster = record<Cluster>({
         foundData: list(record<FoundData>({ name: text, place: text, nodeId: text, nodeName: text })),
         confirmedSources: list(text),
         hasBegun: flag,
+        backupRevision: small,
         returnedIds: list(text),
         error: text,
         notes: list(text),

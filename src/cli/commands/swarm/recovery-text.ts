@@ -34,7 +34,9 @@ export function describeOutcome(report: RecoveryReport, nowMs: number): string {
   const blocks = listParts(report).flatMap((stack) => [
     describeHead(stack),
     ...(stack.Sites ?? []).map((site) => `  site   ${siteName(site)} ${describeSiteState(site)}`),
-    ...(stack.BackupTime === undefined ? [] : [`  data   ${describeAge(Date.parse(stack.BackupTime), nowMs)}`]),
+    ...(stack.BackupTime === undefined
+      ? []
+      : [`  data   ${describeAge(Date.parse(stack.BackupTime), nowMs, stack.BackupRevision)}`]),
     ...(stack.Proof ? [`  proof  ${stack.Proof.Text}`] : []),
     ...stack.Notes.map((note) => `  note   ${note}`),
     ...stack.Waits.map((wait) => `  waits  ${wait}`),
@@ -54,8 +56,8 @@ export function describePlan({ State, Stacks, LooseNotes = [], Notes }: Recovery
     ...[stack.Backup ?? []]
       .flat()
       .map(
-        ({ ID, Time, Bytes }) =>
-          `  data   ${describeAge(Date.parse(Time), nowMs)} (${shortId(ID)}, ${humanSize(Bytes, 3)})`,
+        ({ ID, Time, Bytes, Revision }) =>
+          `  data   ${describeAge(Date.parse(Time), nowMs, Revision)} (${shortId(ID)}, ${humanSize(Bytes, 3)})`,
       ),
     ...stack.Notes.map((note) => `  note   ${note}`),
   ])
@@ -66,6 +68,7 @@ export function describePlan({ State, Stacks, LooseNotes = [], Notes }: Recovery
   return [...head, ...blocks, '', ...Notes, ending, ''].join('\n')
 }
 
-function describeAge(timeMs: number, nowMs: number): string {
-  return `backup of ${localMinute(timeMs)}, ${durationAtMost(Math.max(0, nowMs - timeMs) / 1000)} old`
+function describeAge(timeMs: number, nowMs: number, revision?: number): string {
+  const ofRevision = revision === undefined ? '' : `revision ${revision} from `
+  return `backup of ${ofRevision}${localMinute(timeMs)}, ${durationAtMost(Math.max(0, nowMs - timeMs) / 1000)} old`
 }

@@ -688,6 +688,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
       text,
       /^blog\n[^]*proof {2}started, and its site answers; no data was checked\n[^]*^shop \(DOES NOT ANSWER\)/m,
     )
+    assert.match(text, /^ {2}data {3}backup of revision 1 from .* old$/m)
     assert.match(text, /Its data is back, but app does not answer at port 80\/tcp \(status 500\)\./)
     isShopBroken = false
     await settle(11_000)
