@@ -130,6 +130,7 @@ export class Session {
     this.descriptions = new DescriptionUpdates(deps)
   }
 
+  /** It is the same object until a session begins or ends. */
   get state(): SessionState {
     return this.current
   }

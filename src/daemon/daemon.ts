@@ -327,7 +327,7 @@ export async function startDaemon(
       }),
     )
     agent.answers.set(questions.volumeRestore, (order) => restores.answer(order))
-    const backupJobs = scope.use(new BackupJobTable(clock))
+    const backupJobs = scope.use(new BackupJobTable(clock, () => swarm.membership?.session.state))
     serveImageJobs(backupJobs, { ...restic, images: parts.images.store, ids }, swarm)
     backupJobs
       .set('probe', (order, call) => backups.probe(order, call))

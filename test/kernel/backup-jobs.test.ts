@@ -2,11 +2,12 @@ import { strict as assert } from 'node:assert'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { stagedLifeMs } from '#agent/data/backups/staged-restores.js'
+import { createLatch } from '#base/latch.js'
 import { mountsBelow, unmount } from '#engine/kernel/mount.js'
 import type { OrderOf, RestoreTarget, ResultOf } from '#model/backups/backup-jobs.js'
 import { directoryNameOf } from '#model/backups/directory-name.js'
 import type { DataSource } from '#model/backups/stack-backup.js'
-import { backupSeriesLabel } from '#model/data/volume-backup.js'
+import { backupSeriesLabel, type BackupProgress } from '#model/data/volume-backup.js'
 import { ManualClock } from '../support/clocks/manual-clock.js'
 import { BackupHost } from '../support/data/backup-host.js'
 import { createCheapRepository } from '../support/data/backup-tools.js'
@@ -56,6 +57,30 @@ describe("a node's jobs for the backups of stacks", function () {
     for (const { target } of mountsBelow(root)) unmount(target)
   })
   after(() => rmSync(top, { recursive: true, force: true }))
+
+  it('lets a backup wait for one of its own size, but not for a much larger one', async () => {
+    runShell(host.volumes.folder('data'), 'truncate -s 4G file')
+    const [cancel, held] = [new AbortController(), createLatch()]
+    host.pauseWriter = (work) => held.promise.then(work)
+    const jobs: Promise<unknown>[] = []
+    const begin = (stack: string, name: string): Promise<string> =>
+      new Promise((resolve, reject) => {
+        const onProgress = ({ phase, waitsFor }: BackupProgress): void => {
+          if (waitsFor || phase === 'capturing') resolve(waitsFor ? 'waits' : 'runs')
+        }
+        const order = { ...access, stack, sources: [{ name }], isScheduled: true }
+        jobs.push(host.backups.save(order, { signal: cancel.signal, onProgress }).catch(reject))
+      })
+    await host.write('pages', 'saved')
+    try {
+      const states = [await begin('shop', 'data'), await begin('blog', 'wal'), await begin('wiki', 'pages')]
+      assert.deepEqual(states, ['runs', 'runs', 'waits'])
+    } finally {
+      cancel.abort(new Error('enough'))
+      held.release()
+      await Promise.all(jobs)
+    }
+  })
 
   it('saves exactly its sources from one moment, and puts them back beside what it replaces', async () => {
     write('early', 'srv/db/rows', 'srv/acme.json', 'srv/other')

@@ -4,12 +4,19 @@ import type { BackupJobKind, JobCall, JobReport, OrderOf, ResultOf } from '#mode
 import { backupJobShapes } from '#model/questions/backup-job-shapes.js'
 import { PolledJobs } from './polled-jobs.js'
 
+/** restic that is stopped loses what it has uploaded since its last index. These jobs change no data on the node. */
+const outlastLeader: readonly BackupJobKind[] = ['save', 'saveTogether']
+
 /** Holds this node's handler for each kind of `BackupJobs`. */
 export class BackupJobTable implements AsyncDisposable {
   private readonly byKind = new Map<string, (order: object) => Promise<JobReport<object>>>()
   private readonly jobs: PolledJobs<object>
 
-  constructor(clock: Clock) {
+  /** `findSession` returns another value whenever the node's session with the leader has ended or begun. */
+  constructor(
+    clock: Clock,
+    private readonly findSession: () => unknown,
+  ) {
     this.jobs = new PolledJobs(clock)
   }
 
@@ -19,7 +26,9 @@ export class BackupJobTable implements AsyncDisposable {
   ): this {
     this.byKind.set(kind, (sent) => {
       const order = backupJobShapes[kind].order(sent, 'order')
-      return this.jobs.poll(JSON.stringify([kind, order]), (call) => run(order, call))
+      const session = this.findSession()
+      const isAskerGone = (): boolean => outlastLeader.includes(kind) && this.findSession() !== session
+      return this.jobs.poll(JSON.stringify([kind, order]), (call) => run(order, call), isAskerGone)
     })
     return this
   }

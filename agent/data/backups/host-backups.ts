@@ -33,6 +33,7 @@ import { KeptReaders } from './kept-readers.js'
 import { readManifest, readManifestOf } from './manifest.js'
 import { ResticRepository } from './repository.js'
 import { Restorer, type RestorerDeps } from './restorer.js'
+import { findSizeClass } from './size-class.js'
 import {
   chooseBackup,
   isComplete,
@@ -76,7 +77,7 @@ export class HostBackups implements VolumeBackups {
   readonly staged: StagedRestores
   readonly supplier: PathSupplier
   private readonly restorer: Restorer
-  /** By repository. Two restics must not create one at the same time. */
+  /** By repository for single volumes, because two restics must not create one at once. Stacks add their size class. */
   private readonly writes = new KeyedSequencer()
   /** By volume: the last repository that it was compared with. */
   private readonly compared = new Map<string, string>()
@@ -86,7 +87,8 @@ export class HostBackups implements VolumeBackups {
     this.kept = new KeepJobs(deps)
     this.readers = new KeptReaders(deps)
     this.saver = new StackSaver(deps, {
-      openTurn: ({ name }, { onProgress }) => new WriteTurn(this.writes, name, onProgress),
+      openTurn: ({ name }, sources, { onProgress, signal }) =>
+        new WriteTurn(this.writes, async () => `${await findSizeClass(deps, sources, signal)} ${name}`, onProgress),
       compare: (repository, names) => this.compareUnlessKnown(repository, names),
       listHeldIds: (repository, names) => this.listHeldIds(repository, names),
     })
@@ -301,7 +303,7 @@ export class HostBackups implements VolumeBackups {
   }
 
   private async writeInTurn<T>({ name }: ResticRepository, call: JobCall, write: () => Promise<T>): Promise<T> {
-    using turn = new WriteTurn(this.writes, name, call.onProgress)
+    using turn = new WriteTurn(this.writes, () => Promise.resolve(name), call.onProgress)
     await turn.take()
     return await write()
   }

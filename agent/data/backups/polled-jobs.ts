@@ -16,14 +16,24 @@ interface Job<Result> {
   timer?: Timer
 }
 
-/** Work that outlasts a question. The leader asks until it has ended, and it is given up when nobody asks any more. */
+/**
+ * Work that outlasts a question. The leader asks until it has ended, and it is given up when nobody asks any more. Work
+ * that is costly to repeat may go on without a leader, because the next one may take minutes to ask for it.
+ */
 export class PolledJobs<Result> implements AsyncDisposable {
   private readonly jobs = new Map<string, Job<Result>>()
 
   constructor(private readonly clock: Clock) {}
 
-  /** Starts or joins the job with this key. Once it has returned a result or an error, asking again starts a new job. */
-  async poll(key: string, work: (call: JobCall) => Promise<Result>): Promise<JobReport<Result>> {
+  /**
+   * Starts or joins the job with this key. Once it has returned a result or an error, asking again starts a new job. If
+   * `isAskerGone` says so, the silence was no decision, and the job goes on as far as it can alone.
+   */
+  async poll(
+    key: string,
+    work: (call: JobCall) => Promise<Result>,
+    isAskerGone?: () => boolean,
+  ): Promise<JobReport<Result>> {
     const job = this.jobs.get(key) ?? startJob(work)
     this.jobs.set(key, job)
     const endJob = (): void => {
@@ -31,8 +41,13 @@ export class PolledJobs<Result> implements AsyncDisposable {
       job.aborter.abort(unavailable('the managers no longer ask for the backup or restore'))
       if (this.jobs.get(key) === job) this.jobs.delete(key)
     }
+    const onSilence = (): void => {
+      const { hasEnded, progress } = job.state
+      if (hasEnded || progress?.awaitsFreeze || !isAskerGone?.()) endJob()
+      else job.timer = this.clock.setTimer(abandonAfterMs, onSilence)
+    }
     job.timer?.cancel()
-    job.timer = this.clock.setTimer(abandonAfterMs, endJob)
+    job.timer = this.clock.setTimer(abandonAfterMs, onSilence)
     if (!job.state.hasEnded) await this.waitBriefly(job)
     if (!job.state.hasEnded) return { progress: job.state.progress }
     endJob()

@@ -21,7 +21,7 @@ export interface StackSaverDeps extends SaveDeps, RepositoryDeps, BoundPathsDeps
 
 /** What this host knows of a repository, and shares with its other backups. */
 export interface KnownRepositories {
-  openTurn(repository: ResticRepository, call: JobCall): WriteTurn
+  openTurn(repository: ResticRepository, sources: Pick<SortedSources, 'names' | 'bound'>, call: JobCall): WriteTurn
   /** Throws if the repository is missing. Notices if one of the volumes has gone back in time. */
   compare(repository: ResticRepository, names: readonly string[]): Promise<void>
   listHeldIds(repository: ResticRepository, names: readonly string[]): Promise<string[]>
@@ -32,6 +32,12 @@ type Order = OrderOf<'saveTogether'>
 type Outcomes = PromiseSettledResult<ResultOf<'save'>>[]
 
 type Part = SortedSources & { isFollowed: boolean }
+
+/** The outcome for each part of an order, the parts that can be saved, and all their sources. */
+interface Examined extends Pick<SortedSources, 'names' | 'bound'> {
+  examined: PromiseSettledResult<Part>[]
+  parts: Part[]
+}
 
 class LateLayerError extends Error {}
 
@@ -101,15 +107,12 @@ export class StackSaver {
   ): Promise<{ outcomes: Outcomes; freezeId: string }> {
     const { stack, isScheduled, momentId, isIncremental = false } = order
     const repository = await ResticRepository.prepare(this.deps, { ...order, ...call })
-    using turn = this.repositories.openTurn(repository, call)
-    if (!isIncremental) await turn.take()
-    call.onProgress?.({ phase: 'opening' })
-    const examined = await settleInOrder(order.parts, (part) => this.examine(order, part, call))
-    const parts = examined.flatMap((one) => (one.status === 'fulfilled' ? one.value : []))
+    const early = await this.examineAll(order, call)
+    using turn = this.repositories.openTurn(repository, early, call)
+    const hasWaited = !isIncremental && (await turn.take())
+    const { examined, parts, names, bound } = hasWaited ? await this.examineAll(order, call) : early
     const finish = (save: (part: Part) => Promise<ResultOf<'save'>>): Promise<Outcomes> =>
       settleInOrder(examined, (one) => (one.status === 'fulfilled' ? save(one.value) : Promise.reject(one.reason)))
-    const names = parts.flatMap((part) => part.names)
-    const bound = new Map(parts.flatMap((part) => [...part.bound]))
     let freezeId = ''
     if (names.length + bound.size === 0) return { outcomes: await finish(async (part) => savedNothing(part)), freezeId }
     const filled = parts.filter((part) => listNames(part).length > 0)
@@ -117,7 +120,7 @@ export class StackSaver {
     const open = new Set(isIncremental ? await this.chains.listOpen(repository, keys) : [])
     // Increments are small, and must not wait for hours behind the backup of another stack.
     let needsTurn = true
-    const takeTurn = (): Promise<void> => (needsTurn ? turn.take() : Promise.resolve())
+    const takeTurn = async (): Promise<boolean> => needsTurn && turn.take()
     if (open.size < keys.length) await turn.take().then(() => this.repositories.compare(repository, names))
     if (isIncremental) await checkRoomForIncrement(repository)
     const clockOffsetMs = readClockOffsetMs(this.deps.clock)
@@ -171,6 +174,14 @@ export class StackSaver {
       },
     })
     return { outcomes, freezeId }
+  }
+
+  private async examineAll(order: Order, call: JobCall): Promise<Examined> {
+    call.onProgress?.({ phase: 'opening' })
+    const examined = await settleInOrder(order.parts, (part) => this.examine(order, part, call))
+    const parts = examined.flatMap((one) => (one.status === 'fulfilled' ? one.value : []))
+    const bound = new Map(parts.flatMap((part) => [...part.bound]))
+    return { examined, parts, names: parts.flatMap((part) => part.names), bound }
   }
 
   private async examine({ repository }: Pick<Order, 'repository'>, part: SavePart, { signal }: JobCall): Promise<Part> {

@@ -12,7 +12,8 @@ const repeatFreezeEveryMs = 3_000
 
 /**
  * Has a node carry out a job, and waits for its end. The same order joins the job that is running, also under a new
- * leader. After an abort, the node goes on for half a minute. Rejects as `ask` does.
+ * leader. After an abort, the node goes on for half a minute, and with a backup whose leader is gone to its end.
+ * Rejects as `ask` does.
  */
 export async function runBackupJob<Kind extends BackupJobKind>(
   deps: AskDeps,
