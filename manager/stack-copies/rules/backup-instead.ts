@@ -1,7 +1,7 @@
 /* A deployment whose snapshot has no room waits for a backup instead. The snapshot's row holds the new versions meanwhile. */
 import { shortId } from '#base/short-id.js'
 import type { StackDescription } from '#model/backups/stack-backup.js'
-import type { StackBackupRecord } from '#model/backups/stack-backup-record.js'
+import { newestBackupOf, type LastStackBackup, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
 import { restoreCommand } from '#model/backups/stack-moment.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import type { Service } from '#model/service.js'
@@ -41,6 +41,11 @@ export function findBackupWaiter(tx: ReadTx, stack: string): StackSnapshot | und
   return listSnapshots(tx, stack).find(({ state, backup }) => state === 'taking' && backup !== undefined)
 }
 
+/** Whether nobody else has asked for the stack's next backup. */
+export function isOnlyForWaiter(tx: ReadTx, { id, requested, served }: StackBackupRecord): boolean {
+  return requested === served + 1 && findBackupWaiter(tx, id)?.backup?.requested === requested
+}
+
 /** The services as the snapshot has them, because the new versions have not touched the data. */
 export function listWaitersServices({ description }: StackSnapshot, present: readonly Service[]): Service[] {
   return present.flatMap(({ previousSpec: _, canary: _canary, ...service }) => {
@@ -57,8 +62,8 @@ export function hasBackupEnded(tx: ReadTx, { stack, backup }: StackSnapshot): bo
 export function endWaitForBackup(tx: WriteTx, snapshot: StackSnapshot): void {
   const { stack, backup } = snapshot
   const record = tx.get('stackBackup', stack)
-  const last = record && isWhole(record, snapshot) ? record.last : undefined
-  if (!last || !backup) {
+  const last = newestBackupOf(record)
+  if (!last || !isWhole(last, snapshot) || !backup) {
     const error = `the disk has no room, and the backup in its place has failed: ${record?.schedule.error || 'it lacks data'}`
     tx.update('stackSnapshot', withLoss(snapshot, 'failed', error))
     return failWaiters(tx, snapshot, error)
@@ -70,8 +75,8 @@ export function endWaitForBackup(tx: WriteTx, snapshot: StackSnapshot): void {
   releaseWaiters(tx, snapshot)
 }
 
-function isWhole({ last }: StackBackupRecord, { description, meta }: StackSnapshot): boolean {
-  if (!last || last.wholeAtMs !== undefined || last.timeMs < meta.createdAtMs) return false
+function isWhole(last: LastStackBackup, { description, meta }: StackSnapshot): boolean {
+  if (last.wholeAtMs !== undefined || last.timeMs < meta.createdAtMs) return false
   const unused = last.skipped.filter(({ reason }) => reason === 'unused')
   const mounted = description.data.filter(({ users }) => users.length > 0)
   return hasAll([...listSources(last), ...unused], listSources({ data: mounted }))

@@ -53,7 +53,9 @@ async function backUpStack(run: Run, { clusterId }: BackupPlace, opened: OpenedR
   const checkOvertaken = (): boolean => (isOvertaken ||= readRevision() !== newest || hasChanged(run))
   const unmounted = await findUnmounted(run)
   const unmountedGroups = [...unmounted.groups, ...unmounted.unseen]
-  if (isIncremental && !(await hasUnsavedChanges(run, unmountedGroups))) return { failures: [] }
+  // Whoever has asked for a backup needs a moment of its own.
+  const needsChange = isIncremental && isScheduled
+  if (needsChange && !(await hasUnsavedChanges(run, unmountedGroups))) return { failures: [] }
   const results = await saveData(run, checkOvertaken, unmountedGroups)
   if (checkOvertaken()) return { failures: [], isOvertaken }
   const { images, leftOut: leftOutImages, failures: ofImages } = await saveImages(run, opened)
@@ -62,7 +64,7 @@ async function backUpStack(run: Run, { clusterId }: BackupPlace, opened: OpenedR
   const written = results.filter(({ group }) => !isOnlyRead(group) && !group.layers)
   if (failures.length > 0 && !(written.length > 0 ? written : results).some(({ fresh }) => fresh)) return { failures }
   const summary = summarize(run, results, [...unmounted.leftOut, ...leftOutImages])
-  if (isIncremental && repeatsLast(run, summary)) return { failures }
+  if (needsChange && repeatsLast(run, summary)) return { failures }
   run.report(stepOf('saving the services, secrets and configs'))
   const { timeMs, bytes, data, readOnlyData, layers, leftOut } = summary
   const description = { stack, clusterId, timeMs, revision, bytes, isScheduled, objects, data, layers, images, leftOut }

@@ -13,12 +13,14 @@ import type { ReadTx, Store, WriteTx } from '../../store/store.js'
 export function recordRun(
   tx: WriteTx,
   started: StackBackupRecord,
-  { made, failures }: RunOutcome,
+  { made, failures, isIncremental }: RunOutcome,
   times: { startedMs: number; endedMs: number },
 ): void {
   const present = tx.get('stackBackup', started.id)
   if (!present) return
   const { progress: _progress, pending: _pending, incremental, incrementalFailure, ...record } = present
+  if (made && isIncremental)
+    return tx.update('stackBackup', { ...record, served: started.requested, incremental: made })
   const { settings, unusable } = record.schedule
   const codes = failures.map(errorCodeOf)
   // Only a check shows that damage is gone, and only a backup that the repository is back.

@@ -52,6 +52,8 @@ export interface RunOutcome {
   lacksOnlyDownNodes?: boolean
   /** The stack has changed meanwhile, so the run has to start again. */
   isOvertaken?: boolean
+  /** Set if an incremental backup has served the request, so that the schedule stays as it was. */
+  isIncremental?: boolean
   /** Set if it has saved data that no increment can follow. */
   unwatchedPauseMs?: number | undefined
 }

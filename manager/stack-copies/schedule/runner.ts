@@ -1,4 +1,4 @@
-import { conflict, kindOf } from '#base/errors.js'
+import { conflict, errorCodeOf, kindOf } from '#base/errors.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import {
   isRequested,
@@ -8,11 +8,13 @@ import {
   type StackBackupRecord,
 } from '#model/backups/stack-backup-record.js'
 import { deepEqual } from '#model/schema/equality.js'
+import { isOnlyForWaiter } from '../rules/backup-instead.js'
 import { listRemovals, retryRemovals } from '../rules/backup-removals.js'
 import { retentionOf } from '../rules/retention.js'
 import { backUp } from './back-up.js'
 import type { IncrementalEnd } from './incremental-pace.js'
 import { trustLastBackup } from './open-repository.js'
+import { takesIncrements } from './orders.js'
 import { listKeptIds, recordCheck, recordIncremental, recordRun } from './outcomes.js'
 import { removeBackups } from './remove-backups.js'
 import type { Run, RunOutcome, StackBackupDeps } from './run.js'
@@ -47,7 +49,7 @@ export class Runner {
 
   constructor(private readonly deps: StackBackupDeps) {}
 
-  /** Resolves with false if the stack is still due, because the run has to start again. */
+  /** Resolves with false if a whole backup that was due still is: the run has to start again, or was incremental. */
   async backUp(job: BackupJob, signal: AbortSignal): Promise<boolean> {
     const { store, clock, log } = this.deps
     const { stack } = job.survey
@@ -70,7 +72,7 @@ export class Runner {
       signal.throwIfAborted()
       recordRun(tx, job.record, outcome, { startedMs, endedMs: clock.nowMs() })
     })
-    return true
+    return !outcome.isIncremental
   }
 
   async backUpChanges(job: StackJob, signal: AbortSignal): Promise<IncrementalEnd> {
@@ -144,9 +146,24 @@ export class Runner {
       .catch((err: unknown) => log.debug("cannot record a backup's progress", { stack, err }))
   }
 
+  /** A deployment waits only for the changes since the newest backup. A whole one would read each changed file in full. */
   private async attempt(job: BackupJob, signal: AbortSignal): Promise<RunOutcome> {
+    const { store, log } = this.deps
     const run = this.prepareRun(job, signal)
-    return backUp(run, job.place, await this.opening.open(run, job))
+    const opened = await this.opening.open(run, job)
+    const isSound = !opened.hasLostData && opened.failures.length === 0
+    if (run.last && isSound && takesIncrements(store.view()) && isOnlyForWaiter(store.view(), job.record)) {
+      const outcome = await backUp({ ...run, last: run.newest, isIncremental: true }, job.place, opened).catch(
+        (thrown: unknown): RunOutcome => ({ failures: [thrown] }),
+      )
+      const { failures } = outcome
+      signal.throwIfAborted()
+      if (failures.length === 0) return { ...outcome, isIncremental: !outcome.isOvertaken }
+      // Another freeze would stop the tasks for too long again.
+      if (failures.some((failure) => errorCodeOf(failure) === 'pause-limit')) return { failures }
+      log.warn('the incremental backup of a stack has failed', { stack: job.survey.stack, err: failures[0] })
+    }
+    return backUp(run, job.place, opened)
   }
 
   private prepareRun({ place, survey, record }: StackJob, signal: AbortSignal): Run {

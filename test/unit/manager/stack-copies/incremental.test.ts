@@ -1,14 +1,17 @@
 import { strict as assert } from 'node:assert'
-import { unavailable } from '#base/errors.js'
+import { StatusError, unavailable } from '#base/errors.js'
+import { shortId } from '#base/short-id.js'
 import { setScheduleHold } from '#manager/activities/rules/schedule-hold.js'
 import { stackBackupFaults } from '#manager/monitoring/problems/stack-backup-faults.js'
-import { requestCheck } from '#manager/stack-copies/rules/records.js'
+import { awaitBackup } from '#manager/stack-copies/rules/backup-instead.js'
+import { requestBackups, requestCheck } from '#manager/stack-copies/rules/records.js'
 import { storeRecovery } from '#manager/stack-copies/rules/recovery.js'
+import { startSnapshot } from '#manager/stack-copies/rules/snapshots.js'
 import { IncrementalPace } from '#manager/stack-copies/schedule/incremental-pace.js'
 import { foldIncrementals } from '#model/backups/fold-incrementals.js'
 import { dayMs } from '#model/backups/retention.js'
 import type { StackDescription } from '#model/backups/stack-backup.js'
-import type { RecoveredStack } from '#model/backups/swarm-recovery.js'
+import { recoveryActor, type RecoveredStack } from '#model/backups/swarm-recovery.js'
 import { bind, ScheduleFixture, volume } from './schedule-fixture.js'
 
 const minuteMs = 60_000
@@ -49,6 +52,50 @@ describe('incremental backups', () => {
     assert.deepEqual(swarm.lastOf('shop').readOnlyData, last?.readOnlyData)
     await swarm.backUpNow()
     assert.equal(swarm.recordOf('shop').incremental, undefined)
+  })
+
+  describe('in the place of a snapshot that has no room', () => {
+    async function waitForBackup(isAlsoRequested = false): Promise<string> {
+      const { store, clock } = swarm.manager
+      swarm.orders.length = 0
+      await store.update((tx) => {
+        const order = {
+          id: 'full',
+          stack: 'shop',
+          cause: 'deployment',
+          actor: recoveryActor,
+          beforeRevision: 2,
+        } as const
+        awaitBackup(tx, startSnapshot(tx, order, clock.nowMs()), clock.nowMs())
+        if (isAlsoRequested) requestBackups(tx, ['shop'], () => true, clock.nowMs())
+      })
+      await swarm.pass(0.5)
+      return swarm.view.get('stackSnapshot', 'full')?.backup?.id ?? ''
+    }
+    const listOrders = (): string[] =>
+      swarm.orders.flatMap(({ sources, isIncremental }) =>
+        sources[0]?.name === 'data' ? (isIncremental ? 'changes' : 'whole') : [],
+      )
+
+    it('save only the changes, even if there are none, and stay as long as a backup on request', async () => {
+      const { last, schedule } = swarm.recordOf('shop')
+      const id = await waitForBackup()
+      const record = swarm.recordOf('shop')
+      assert.deepEqual([listOrders(), swarm.lastOf('shop').isScheduled], [['changes'], false])
+      assert.deepEqual([id, record.last, record.schedule], [shortId(record.incremental?.id ?? 'none'), last, schedule])
+    })
+
+    it('give way to a whole backup that a user has asked for', async () => {
+      const id = await waitForBackup(true)
+      assert.deepEqual([listOrders(), id], [['whole'], shortId(swarm.recordOf('shop').last?.id ?? 'none')])
+    })
+
+    it('are followed by a whole backup if they fail, without which the change does not go on', async () => {
+      swarm.faults.set('data', new StatusError('exhausted', 'the disk of the repository is nearly full'))
+      assert.equal(await waitForBackup(), '')
+      assert.deepEqual([listOrders().at(0), listOrders().at(-1)], ['changes', 'whole'])
+      assert.equal(swarm.view.get('stackSnapshot', 'full')?.state, 'failed')
+    })
   })
 
   it('are in the repository five minutes after a whole backup, although saving takes time', async () => {
