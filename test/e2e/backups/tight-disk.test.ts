@@ -69,4 +69,18 @@ describe('the backup of a stack whose data and snapshots leave no room for a cop
     assert.ok(read('shop_uploads/new1').equals(readFileSync(join(host.dataRoot, 'volumes/shop_uploads/_data/new1'))))
     assert.equal(listKept().length, 1)
   })
+
+  it('has only the changes when a deployment waits for it in the place of a snapshot', async () => {
+    await exec('echo last >/uploads/late')
+    const file = readFileSync(pathOf('stack.yml'), 'utf8')
+    writeFileSync(pathOf('stack.yml'), file.replace('"busybox"', '"newer"').replace('while', 'rm /uploads/late; while'))
+    await host.skep('commit', (await host.skep('create', 'busybox')).trim(), 'newer')
+    await host.skep('deploy', '--yes', '-f', pathOf('stack.yml'), 'shop')
+    const moments = await host.skep('restore', 'shop')
+    const id = /^(\w+) .* incremental backup .*repository/m.exec(moments)?.[1] ?? assert.fail(moments)
+    await host.skep('backup', 'cp', '--at', id, 'shop', 'app:/uploads/late', pathOf('late'))
+    assert.equal(readFileSync(pathOf('late'), 'utf8'), 'last\n')
+    const find = `set -a; . ${pathOf('recovery')}; restic -r "$SKEP_REPOSITORY" --no-cache --no-lock find --tag stack=shop`
+    assert.match(await host.runOk('sh', ['-c', `${find} blocks`]), /\/shop_uploads\/blocks/)
+  })
 })
