@@ -82,6 +82,12 @@ export class ContainerLayers implements LayerKeeper {
     return this.findKept(containerId) ?? (holder && this.findOf(holder))
   }
 
+  findFolder(containerId: string): string | undefined {
+    const { kept } = this.deps
+    const set = this.findSet(containerId) ?? kept.find(removedIdOf(containerId))
+    return set?.sources[0] && kept.contentOf(set.id, set.sources[0])
+  }
+
   requireLeft(containerId: string): string {
     const found = this.findLeft(containerId)
     if (found?.hasFiles([])) return found.folder

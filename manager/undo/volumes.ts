@@ -107,8 +107,13 @@ export async function isWorthReturning(
 ): Promise<boolean> {
   const keptId = snapshot.resting?.keptId ?? snapshot.keptId
   const contents = { limits: snapshot.limits, description: { ...snapshot.description, data: groups, layers: [] } }
-  if (!(await differsFrom(deps, contents, { keptId, isForCopy: true }, signal))) return false
-  const serviceIds = services.flatMap((name) => deps.store.view().byName('service', name)?.id ?? [])
+  const view = deps.store.view()
+  const serviceIds = services.flatMap((name) => view.byName('service', name)?.id ?? [])
+  // The changes to a file that is mounted alone may all be in its log, which is outside the volume.
+  const mayHaveLog = serviceIds.some((id) =>
+    view.tasksByService(id).some((task) => writtenDataOf(task).some(({ subpath }) => subpath !== '')),
+  )
+  if (!mayHaveLog && !(await differsFrom(deps, contents, { keptId, isForCopy: true }, signal))) return false
   const since = { ageMs: Math.max(0, deps.clock.nowMs() - (snapshot.resting?.timeMs ?? 0)), serviceIds }
   const isFree = await checkStandaloneUsers(deps, groups.map(toPart), signal, since).then(
     () => true,

@@ -1,5 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
+import type { Bucket } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import type { IdMapping } from '#model/containers/id-mapping.js'
@@ -9,6 +10,7 @@ import type { CdiRegistry } from './cdi/registry.js'
 import type { Container } from './container.js'
 import type { ContainerRecord } from './container-record.js'
 import type { ContainerStore } from './container-store.js'
+import type { FileWriter } from './files/file-writer.js'
 import type { UserFiles } from './files/user-files.js'
 import type { ContainerLogs } from './io/container-logs.js'
 import type { ImageAdmission, ImageProvider, NetworkProvider, RootfsProvider, VolumeProvider } from './net/ports.js'
@@ -124,6 +126,8 @@ export interface LayerKeeper {
   keep(container: Container, cachePaths: readonly string[], runOf?: string): Promise<void>
   /** Gives a container that has never run the layer that is kept for `filesFrom`. False if there is none. */
   give(filesFrom: string, container: Container): Promise<boolean>
+  /** The directory with the layer of a removed container, while that is kept. */
+  findFolder(containerId: string): string | undefined
   purgeStack(stack: string): void
 }
 
@@ -165,6 +169,8 @@ export interface EngineContext {
   background: Background
   logs: ContainerLogs
   layerKeeper?: LayerKeeper
+  /** For each file that is mounted alone, its writers. The one that has started last comes first. */
+  fileWriters: Bucket<FileWriter[]>
   /** The path that a new container gets for the source of a bind mount, if that may be another. */
   bindSource?: (name: string, labels: Record<string, string> | undefined, source: string) => string
   logPlugins: LogPlugins

@@ -191,6 +191,7 @@ export class Engine implements AsyncDisposable {
           if (container?.isUp && !ending.signal.aborted) void handleOutOfMemory(context, container)
         },
       ),
+      fileWriters: db.bucket('file-writers'),
       volumeHolds: new Set(),
       isHostStopping: false,
       ending: ending.signal,

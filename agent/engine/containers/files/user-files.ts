@@ -13,13 +13,22 @@ import { readTree, statPath, writeTree, type TreePlan, type UnpackOptions } from
 
 const never = new AbortController().signal
 
+/** Describes a regular file. */
+export interface FileState {
+  /** Differs for another file at the same path. */
+  id: string
+  device: number
+  bytes: number
+  modifiedMs: number
+}
+
 /**
  * File operations on paths that users give. If a path is on a disk or file server that does not answer, they throw
  * `deadline` after a while, and nothing else is blocked.
  */
 export interface UserFiles extends TreeFiles, Pick<VolumeFiles, 'inspectFolder'> {
   /** The file at a path of the host. Undefined if there is none. A directory with the mode of `/tmp` is temporary. */
-  find(path: string): Promise<{ isFolder: boolean; uid: number; isTemporary?: true } | undefined>
+  find(path: string): Promise<{ isFolder: boolean; uid: number; isTemporary?: true; file?: FileState } | undefined>
   /** Whether the path is a directory on a disk of this host, and not on a share or in memory. */
   isOnOwnDisk(path: string): Promise<boolean>
   /** The file system of a directory. Undefined for other files, and if it is meant to be read-only. */
@@ -83,7 +92,14 @@ export const userFilesHere: UserFiles = {
     const stat = statSync(path, { throwIfNoEntry: false })
     if (stat?.isDirectory()) touch(path)
     const isTemporary = stat?.isDirectory() === true && (stat.mode & 0o7777) === 0o1777
-    return Promise.resolve(stat && { isFolder: stat.isDirectory(), uid: stat.uid, ...(isTemporary && { isTemporary }) })
+    const file = stat?.isFile() && {
+      id: `${stat.ino}:${stat.birthtimeMs}`,
+      device: stat.dev,
+      bytes: stat.size,
+      modifiedMs: stat.mtimeMs,
+    }
+    const more = { ...(isTemporary && { isTemporary }), ...(file && { file }) }
+    return Promise.resolve(stat && { isFolder: stat.isDirectory(), uid: stat.uid, ...more })
   },
   inspectFolder: (path) => volumeFilesHere.inspectFolder(path),
   isOnOwnDisk: async (path) => isDirectoryOnOwnDisk(path),

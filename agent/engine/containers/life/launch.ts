@@ -36,7 +36,7 @@ export async function launch(context: EngineContext, container: AdmittedContaine
   // Save the record while everything is created: after a crash, the names in it lead to what is left.
   const written = context.store.save(container)
   written.catch(() => undefined)
-  const draft: StartDraft = { rootfs: '', mounts: [], network: 'own', parts: [] }
+  const draft: StartDraft = { rootfs: '', mounts: [], network: 'own', parts: [], writtenFiles: [] }
   try {
     await context.logs.announce(container)
     for (const step of setUpSteps) {

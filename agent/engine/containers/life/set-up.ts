@@ -31,6 +31,7 @@ import { signalNumber } from '../signals.js'
 import { containerSpec } from './container-spec.js'
 import { whileSourcesAnswer } from './silent-sources.js'
 import { fillVolume, fillVolumes } from './fill-volumes.js'
+import { noteLeftFiles, takeCompanions, type WrittenFile } from './hand-on-companions.js'
 import { prepareImageMount } from './image-mounts.js'
 import { isLaidIntoVolume, layShippedVolume, leaveShippedVolumes } from './shipped-volumes.js'
 import { removeStaged, StagedMounts } from './staged-mounts.js'
@@ -50,6 +51,7 @@ export interface StartDraft {
   spec?: OciSpec
   /** Parts of volumes by their mount points. */
   parts: VolumePart[]
+  writtenFiles: WrittenFile[]
   /** Set for a container whose users are others on the host. */
   user?: UserNamespace
   staged?: StagedMounts
@@ -150,6 +152,7 @@ const mounts: SetUpStep = {
         throw invalid(`invalid mount config for type "${mount.type}": bind source path does not exist: ${source}`)
       warnOfForeignOwner(context, container, mount, present.uid)
       const { readWrite, propagation, recursive } = mount
+      if (readWrite && present.file) draft.writtenFiles.push({ mount, state: present.file })
       // crun refuses this for a file, which has nothing below it.
       const recursiveReadOnly =
         mount.recursiveReadOnly && present.isFolder && kernelAtLeast(context.host.kernel, mountSetattrKernel)
@@ -171,6 +174,14 @@ const mounts: SetUpStep = {
     }
     await leaveShippedVolumes(context, container)
   },
+}
+
+const companions: SetUpStep = {
+  name: 'companions of mounted files',
+  up: async (context, container, { writtenFiles, rootfs: folder, user }) => {
+    for (const file of writtenFiles) await takeCompanions(context, container, { folder, users: user }, file)
+  },
+  down: noteLeftFiles,
 }
 
 /** A container cannot reach what was written with the host's ids, as by one without a user namespace. */
@@ -391,6 +402,7 @@ export const setUpSteps: readonly SetUpStep[] = [
   userNamespace,
   rootfs,
   mounts,
+  companions,
   sharedMemory,
   network,
   etcFiles,
