@@ -53,6 +53,7 @@ import { cutOffTasksLoop } from './orchestrator/cut-off-tasks.js'
 import { fileVersionReaperLoop } from './orchestrator/file-version-reaper.js'
 import { globalLoop } from './orchestrator/global/loop.js'
 import { imageCopiesLoop } from './orchestrator/image-copies.js'
+import { imageNamesLoop } from './orchestrator/image-names.js'
 import { jobLoops } from './orchestrator/jobs/loop.js'
 import { LoginUses, privateImagesLoop } from './orchestrator/private-images.js'
 import { replicatedLoop } from './orchestrator/replicated/loop.js'
@@ -181,6 +182,7 @@ export function leaderLoops({
     restoreLoop(asking),
     ...(deps.openCatalog ? [stackBackupLoop({ ...stackBackups, openCatalog: deps.openCatalog })] : []),
     imageCopiesLoop({ ...asking, images: dispatcher.images }),
+    imageNamesLoop({ ...asking, images: dispatcher.images }),
     privateImagesLoop({ ...asking, images: dispatcher.images, loginUses }),
     certificateLoop({ ...deps, log: deps.log.child({ part: 'https' }) }, httpSigner),
     ...(acmeNetwork ? [acmeLoop({ ...acme, network: acmeNetwork })] : []),

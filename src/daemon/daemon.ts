@@ -94,6 +94,7 @@ import type { AskSites } from '#model/stacks/proof.js'
 import { findOwnSocket } from '#model/hosts/engine-socket.js'
 import { questions } from '#model/questions/questions.js'
 import { ImageCleanup } from '#node/cleanup/image-cleanup.js'
+import { BuildNames } from '#node/build-names.js'
 import { ImagePinner } from '#node/image-pinner.js'
 import { ManagerImages } from '#node/manager-images.js'
 import { KeptImages } from '#node/kept-images.js'
@@ -444,6 +445,12 @@ export async function startDaemon(
       if (!parts.images.has(imageId)) await agent.puller.fetch(imageId, name, signal)
     }
     agent.answers.set(questions.keepImage, (request) => keptImages.keep(request, fetchImage))
+    const buildNames = new BuildNames({
+      images: parts.images,
+      fetch: fetchImage,
+      view: () => swarm.membership?.manager?.store.view(),
+    })
+    agent.answers.set(questions.nameImage, (order) => buildNames.follow(order))
     const imageSearch = {
       manager: () => localManager(swarm),
       findHere: (name: string) => findNamedImage(parts.images.store, name),
@@ -555,7 +562,7 @@ export async function startDaemon(
       containers: parts.engine,
       docker,
       exec: parts.engine.execs,
-      images: imagesBackend(parts.images, parts.registries, parts.scans, parts.signatures, keptImages),
+      images: imagesBackend(parts.images, parts.registries, parts.scans, parts.signatures, keptImages, buildNames),
       build: buildBackend(parts.builder, parts.registries, buildkit, parts.images, builds, clock, ids, managerImages),
       managerImages,
       networks,

@@ -199,7 +199,7 @@ export class ImagePinner implements ServiceImagesBackend {
     const { spec, image } = write
     const choice = await this.keepPin(write, own)
     choice.warnings.push(
-      `${spec.name} runs its stack's build ${shortIdOf(own)} of image ${image}, because another stack has built the newest one. To run that one, use "skep tag ${image} ${image}" on ${nodeName(node)} and try again`,
+      `${spec.name} runs its stack's build ${shortIdOf(own)} of image ${image}, because the name means another stack's build. To run that one, use "skep tag ${image} ${image}" on ${nodeName(node)} and try again`,
     )
     return choice
   }

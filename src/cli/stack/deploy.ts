@@ -7,7 +7,7 @@ import { withImageNames } from './built-images.js'
 import { checkHasServices, findStack } from './defaults.js'
 import { prepareDeployment, type DeploymentInput, type DeployOptions } from './deployment/deployment.js'
 import { printUnseenNotes, rehearseIfAsked, reviewIfNeeded, showPlan } from './deployment/plan.js'
-import { approveBuilds, sendChanges } from './deployment/send.js'
+import { sendChanges } from './deployment/send.js'
 import type { StackFile } from './load.js'
 import { withConfigHints } from './refusals.js'
 
@@ -63,6 +63,5 @@ async function deployWith(input: DeploymentInput): Promise<Deployed | number> {
   if (!(await rehearseIfAsked(deployment, plan))) return 1
   const filled = await deployment.prepared.paths.copyData(plan, options)
   if (!filled) return 1
-  await approveBuilds(deployment)
   return sendChanges(deployment, plan, filled)
 }

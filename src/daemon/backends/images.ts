@@ -22,6 +22,7 @@ export function imagesBackend(
   scans: ImageScans,
   signatures: ImageSignatures,
   kept?: Pick<KeptImages, 'listKept'>,
+  names: Pick<Images, 'tag'> = images,
 ): ImagesBackend {
   return {
     list: async (options) =>
@@ -47,7 +48,7 @@ export function imagesBackend(
         : cycloneDxDocument(ref, id, createdMs, list)
     },
     history: (ref, platform) => images.history(ref, platform),
-    tag: (ref, repo, tag) => images.tag(ref, repo, tag),
+    tag: (ref, repo, tag) => names.tag(ref, repo, tag),
     remove: async (ref, options) => images.remove(ref, options, await kept?.listKept()),
     prune: (filters, needed) => images.prune(filters, needed),
     load: (archive, options, progress, signal) => images.load(archive, options, progress, signal),

@@ -135,3 +135,16 @@ export interface KeepImageRequest {
    */
   service: string
 }
+
+/** Tells a node which image the name of a stack's build has to mean. */
+export interface NameImageOrder {
+  name: string
+  id: string
+  /** The `builderIdOf` the stack. */
+  builder: string
+  /** Both are those of the stack's `PinnedImage`. */
+  taggedAtMs: number
+  isOwnBuild: boolean
+  /** The stack can start containers on the node, so the node needs the image even without a task of it. */
+  mustFetch: boolean
+}

@@ -1,10 +1,10 @@
-import { complete, count, flag, fraction, listOf, maybe, oneOf, orNull, text } from '../schema/json-check.js'
+import { complete, count, flag, fraction, listOf, maybe, oneOf, orNull, text, whole } from '../schema/json-check.js'
 import { inventory, inventoryBytesMax, inventoryRequest } from '../data/inventory.js'
 import { pathAnswerWithinMs } from '../data/path-gap.js'
 import { memberStopMaxMs } from '../data/volume-restore.js'
 import type { PortClaim } from '../hosts/port-holder.js'
 import type { DigestComparison, ImageQuery, TagReading } from '../images/followed-image.js'
-import type { KeepImageRequest } from '../images/pinned-image.js'
+import type { KeepImageRequest, NameImageOrder } from '../images/pinned-image.js'
 import type { LoginCheck } from '../images/registry-login.js'
 import { portQuery, portReply } from '../monitoring/site.js'
 import type { HeldStackVolume } from '../stacks/project-paths.js'
@@ -151,6 +151,21 @@ export const questions = {
   keepImage: order({
     kind: 'keep-image',
     body: json(complete<KeepImageRequest>({ id: text, name: text, service: text })),
+    answer: nothing,
+  }),
+  /** Has the node give the name of a stack's build to that image. The answer comes when it has. */
+  nameImage: order({
+    kind: 'name-image',
+    body: json(
+      complete<NameImageOrder>({
+        name: text,
+        id: text,
+        builder: text,
+        taggedAtMs: whole,
+        isOwnBuild: flag,
+        mustFetch: flag,
+      }),
+    ),
     answer: nothing,
   }),
   /** Fails unless the registry gives the image for the login, or has once given it to the stack. */

@@ -57,6 +57,11 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
     `{"Builds":[{"Platform":"linux/amd64","ID":"${id}"}],"TaggedAtMs":5,"isInRegistry":true}`,
   ],
   keepImage: ['keep-image', `{"id":"${id}","name":"web:1","service":"web"}`, ''],
+  nameImage: [
+    'name-image',
+    `{"name":"web:1","id":"${id}","builder":"b","taggedAtMs":5,"isOwnBuild":true,"mustFetch":false}`,
+    '',
+  ],
   checkLogin: ['check-login', '{"stack":"shop","image":"web:1","registryAuth":"e30="}', ''],
   tagDigest: ['tag-digest', '{"image":"web:1","registryAuth":"e30="}', '{"digest":"","error":"e","retryAfterMs":5}'],
   knownDigest: [

@@ -368,7 +368,7 @@ describe('pinning the image of a service', () => {
       for (const container of [{}, anew]) {
         const { ids, said } = await write('n1', container)
         assert.deepEqual(ids, [a])
-        assert.match(said, /another stack has built the newest one.*"skep tag web:1 web:1" on n2/)
+        assert.match(said, /the name means another stack's build.*"skep tag web:1 web:1" on n2/)
       }
       await put('n2', b)
       assert.deepEqual((await write('n1', anew)).ids, [b])

@@ -14,10 +14,9 @@ import { waitForChangeovers } from './changeover.js'
 import type { Deployment } from './deployment.js'
 import { review } from './plan.js'
 
-/** Gives the builds their names. A copy runs its builds by their ids, because their names are the original's. */
-export async function approveBuilds({ context, stack, options, builds }: Deployment): Promise<void> {
-  if (options.isCopy) await checkStillSealed(context, stack)
-  else await builds.approve()
+/** A copy runs its builds by their ids, because their names are the original's. */
+async function nameBuilds({ options, builds }: Deployment): Promise<void> {
+  if (!options.isCopy) await builds.approve()
 }
 
 /**
@@ -37,17 +36,19 @@ export async function sendChanges(
     ...(commit !== undefined && { Commit: commit }),
     ...(subject && { Subject: subject }),
   }
+  if (options.isCopy) await checkStillSealed(context, deployment.stack)
   options.onApply?.()
   if (takeover) {
+    // This returns only when the stack runs, and its programs may need the names before that.
+    await nameBuilds(deployment)
     await takeover.run(request, plan, { ...options, ...options.takeover })
     return 0
   }
   for (const name of leftNetworks) await context.api.networks.remove(name)
   try {
-    return await reportApplied(
-      deployment,
-      await applyChanges(context, { ...request, ...deployment.concerns }, plan, options),
-    )
+    const applied = await applyChanges(context, { ...request, ...deployment.concerns }, plan, options)
+    await nameBuilds(deployment)
+    return await reportApplied(deployment, applied)
   } catch (thrown) {
     if (plan || !lacksConsent(thrown)) throw thrown
     const { isApproved, plan: shown } = await review(deployment)
