@@ -1,8 +1,6 @@
 import type { KeyValueStore } from '#base/key-value.js'
 import { isSameSocket } from '#model/hosts/migration.js'
 import type { Entry, MigrationState } from '#model/hosts/migration-entry.js'
-import { stackLabel } from '#model/stacks/stack.js'
-import type { Task } from '#model/task.js'
 
 /** The state that the last `skep migrate` sent to this node. */
 export interface MigrationRecord {
@@ -43,11 +41,6 @@ export function readDockerRoot(db: KeyValueStore): string | undefined {
 
 export function writeDockerRoot(db: KeyValueStore, path: string): Promise<void> {
   return db.bucket<string>('migration').put('docker-root', path)
-}
-
-/** The path that a task gets for the source of a bind mount. */
-export function resolveBindSource(db: KeyValueStore, { serviceAnnotations }: Task, source: string): string {
-  return resolveSocket(db, serviceAnnotations.labels[stackLabel] ?? serviceAnnotations.name, source)
 }
 
 /**

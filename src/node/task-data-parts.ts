@@ -13,7 +13,7 @@ import type { Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { SwarmAccess } from './agent-side.js'
 import { findCarriedVolumes } from './carried-volumes.js'
-import { resolveBindSource } from './migration-record.js'
+import { EngineSockets } from './engine-sockets.js'
 import { VolumeTransfers, type VolumeTransfersDeps } from './volume-transfers.js'
 
 interface TaskDataDeps extends Omit<VolumeTransfersDeps, 'isTask'> {
@@ -63,15 +63,14 @@ export class TaskDataParts implements Disposable {
       engine
         .all()
         .some(({ status, record }) => status === 'running' && record.mounts.some(({ name }) => name === volume))
+    const sockets = new EngineSockets({ db: deps.parts.db, ownSocket: findOwnSocket(deps.config.host) })
+    engine.context.bindSource = (name, labels, source) => sockets.resolveForContainer(name, labels, source)
     this.forExecutor = {
-      hostBinds: {
-        ownSocket: findOwnSocket(deps.config.host),
-        exists: async (path) => (await engine.context.files.find(path)) !== undefined,
-      },
+      hostBinds: { exists: async (path) => (await engine.context.files.find(path)) !== undefined },
       volumeObstacle: async (task, nodeName) =>
         (await this.guard.findObstacle(task)) ?? directories.findObstacle(task, nodeName),
       volumeProblem: (task) => this.transfers.moves.departures.findProblem(task),
-      bindSource: (task, source) => resolveBindSource(deps.parts.db, task, source),
+      bindSource: (task, source) => sockets.resolveForTask(task, source),
       // A task that starts beside its predecessor must not write to the same files.
       carriedVolumes: (task) =>
         findCarriedVolumes(deps.parts.db, task).filter(({ Name }) => volumes.has(Name) && !isInUse(Name)),

@@ -16,7 +16,6 @@ import { addCarriedVolumes, dropCarriedVolumes } from '#node/carried-volumes.js'
 import {
   readHostJournal,
   readMigrationRecord,
-  resolveSocket,
   writeDockerRoot,
   writeHostJournal,
   writeMigrationRecord,
@@ -26,7 +25,6 @@ import { removeTree } from '#sys/remove-tree.js'
 import type { DaemonConfig } from '../config.js'
 import { migrationFindings } from '../doctor/migration-findings.js'
 import type { HostParts } from '../host-parts.js'
-import { replaceAbsentSocket } from './absent-docker.js'
 import { compareSettings } from './dockerd-settings.js'
 import type { DockerReader } from './docker-reader.js'
 import { LocalDocker } from './local-docker.js'
@@ -66,8 +64,6 @@ export class NodeMigration implements MigrationBackend {
   constructor(private readonly deps: NodeMigrationDeps) {
     this.paused = deps.parts.db.bucket('migration-pauses')
     this.copiedImages = new RecentEntries(deps.parts.db.bucket('migration-images'), copiedImagesMax)
-    deps.parts.engine.context.bindSource = (name, labels, source) =>
-      replaceAbsentSocket(resolveSocket(deps.parts.db, unitOfContainer(name, labels), source), labels, deps.ownSocket)
   }
 
   /** Cleans up in the background after a daemon that has died during a copy. */

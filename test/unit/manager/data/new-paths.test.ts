@@ -1,10 +1,13 @@
 import { strict as assert } from 'node:assert'
+import { TaskLabel } from '#agent/executor/container-spec.js'
 import { withHostBinds } from '#agent/executor/host-binds.js'
 import { oneOffServiceLabel } from '#model/jobs/one-off.js'
 import { PreStartLabel } from '#model/settings/own-labels.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
 import { emptyChangeRequest, type ChangePlan, type ChangeRequest } from '#model/stacks/change-plan.js'
+import { EngineSockets } from '#node/engine-sockets.js'
 import { taskOf } from '#test/support/cluster/agent-task.js'
+import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
 import { bindMount, PathsFixture, specOf, type Settings } from './paths-fixture.js'
 
 describe('a missing path of a host in a stack with the defaults', () => {
@@ -75,30 +78,39 @@ describe('a missing path of a host in a stack with the defaults', () => {
     assert.doesNotMatch(warningsOf(await plan([bindMount('/srv/right', { target: '/data' })])), /cannot start/)
   })
 
+  const ownSocket = '/run/user/7/skep.sock'
+  const sockets = new EngineSockets({ db: new MemoryKeyValue(), ownSocket })
+
   it('is created, left out or left missing on the node', async () => {
     const paths = { '/srv/new': '', '/mnt/disk/new': '/mnt/disk' }
     const mounts = [...Object.keys(paths), '/srv/old', '/etc/timezone', '/var/run/skep.sock'].map((source) =>
       bindMount(source),
     )
     const newPaths = { paths: Object.entries(paths).map(([path, within]) => ({ path, within })) }
-    const host = { ownSocket: '/run/user/7/skep.sock', exists: async () => false }
-    const { spec } = await withHostBinds(taskOf('t1', { hasDefaults: true, newPaths }, { mounts }), host)
+    const task = taskOf('t1', { hasDefaults: true, newPaths }, { mounts })
+    const { spec } = await withHostBinds(task, { exists: async () => false })
     assert.deepEqual(
-      spec.container?.mounts.map(({ source, bind }) => `${source} ${bind?.createMountpoint}`),
+      spec.container?.mounts.map(
+        ({ source, bind }) => `${sockets.resolveForTask(task, source)} ${bind?.createMountpoint}`,
+      ),
       ['/srv/new true', '/mnt/disk/new false', '/srv/old false', '/run/user/7/skep.sock false'],
     )
   })
 
-  it("gives a pre_start and a one-off command the socket of the service's own tasks", async () => {
-    const mounts = [bindMount('/var/run/skep.sock')]
-    const host = { ownSocket: '/run/user/7/skep.sock', exists: async () => false }
-    const sourceWith = async (label: string): Promise<string | undefined> => {
+  it("gives a pre_start and a one-off command the socket of the service's own tasks", () => {
+    const sourceWith = (label: string): string => {
       const serviceAnnotations = { name: 'shop_web', labels: { [label]: 's1' } }
-      return (await withHostBinds(taskOf('t1', { serviceAnnotations }, { mounts }), host)).spec.container?.mounts[0]
-        ?.source
+      return sockets.resolveForTask(taskOf('t1', { serviceAnnotations }, {}), '/var/run/skep.sock')
     }
-    assert.equal(await sourceWith(PreStartLabel.owner), host.ownSocket)
-    assert.equal(await sourceWith(oneOffServiceLabel), host.ownSocket)
-    assert.equal(await sourceWith('other'), '/var/run/skep.sock')
+    assert.equal(sourceWith(PreStartLabel.owner), ownSocket)
+    assert.equal(sourceWith(oneOffServiceLabel), ownSocket)
+    assert.equal(sourceWith('other'), '/var/run/skep.sock')
+  })
+
+  it("gives no task skep's socket for a missing one of Docker, which only other containers get", () => {
+    const path = '/run/user/64123/docker.sock'
+    assert.equal(sockets.resolveForTask(taskOf('t1', { hasDefaults: true }, {}), path), path)
+    assert.equal(sockets.resolveForContainer('web.1.t1', { [TaskLabel.taskId]: 't1' }, path), path)
+    assert.equal(sockets.resolveForContainer('web', {}, path), ownSocket)
   })
 })
