@@ -100,6 +100,20 @@ describe('containers with users of their own', function () {
     assert.match(plain, / 33 +44 /)
   })
 
+  it('get the log of a file that is mounted alone from its last writer, with its owner', async () => {
+    const source = join(folder, 'alone.db')
+    writeFileSync(source, '')
+    const more = { HostConfig: { Binds: [`${source}:/app/db`] } }
+    const writer = await background('writer', { ...more, StopSignal: 'KILL' })
+    await exec(writer, 'echo rows >/app/db-wal; busybox chown 33:44 /app/db-wal')
+    await host.engine.stop(writer, {})
+    assert.match(await run('cat /app/db-wal; ls -ln /app/db-wal', more), /^rows\n\S+ +1 33 +44 /)
+    writeFileSync(source, 'another')
+    await host.engine.start(writer)
+    assert.equal(await exec(writer, 'ls -A /app'), '.stale-db-wal\ndb\n')
+    await remove(writer)
+  })
+
   it('see directories of the host with the owners that they have there', async () => {
     const source = join(folder, 'of-host')
     mkdirSync(source, { mode: 0o755 })
