@@ -83,8 +83,8 @@ describe("the name of a stack's build", function () {
   })
 
   it('is taken neither by a refused deployment, nor by a fork, nor by a later stack', async () => {
-    const refused = await tryDeploy('refused', 'shop', { ports: ['2377:80'] })
-    assert.equal(refused.code, 1, refused.stdout)
+    await manager.skep('service', 'create', '-d', '--name', 'other', '--replicas', '0', '-p', '8099:80', 'busybox')
+    assert.match((await tryDeploy('refused', 'shop', { ports: ['8099:80'] })).stderr, /8099.* in use/)
     assert.equal(await readVersion(manager), 'two')
     await manager.skep('stack', 'fork', 'shop', 'trial')
     await deploy('of the fork', 'trial')
