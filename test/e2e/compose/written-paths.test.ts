@@ -82,7 +82,10 @@ describe('a shipped directory that a program writes to', function () {
 
   it('asks what an ignored directory is once it has changed', async () => {
     write({ 'dist/page': 'two' })
-    assert.match(await deploy('--yes'), /^1 [^]*\.\/dist is: it has changed here[^]*Nothing was changed/)
+    assert.match(
+      await deploy('--yes'),
+      /^1 [^]*\.\/dist is: it has other files here than the volume shop_dist has got[^]*Nothing was changed/,
+    )
     write({ 'compose.yml': { services, 'x-paths': { './dist': 'ship' } } })
     assert.match(await deploy(), /^0 /)
     assert.equal(await inApp('cat /dist/page'), 'two')
