@@ -23,6 +23,9 @@ const settings = hash(
   [tsconfigRaw, readText(import.meta.filename), readText(join(root, 'package.json'))].join(),
 )
 
+/** The work of one call of esbuild grows with the square of its files. */
+const batchFiles = 100
+
 export const formatOf = (path = '') => (path.endsWith('.cts') ? 'cjs' : 'esm')
 
 /** @param {string} path */
@@ -32,7 +35,7 @@ function nameOf(path) {
 }
 
 /**
- * One call for all files takes a tenth of the time of one for each. They must have one format. Throws for a syntax error.
+ * One call for many files takes a tenth of the time of one for each. They must have one format. Throws for a syntax error.
  * @param {string[]} paths
  */
 function compile(paths) {
@@ -80,7 +83,8 @@ export function compileSources() {
   for (const name of existsSync(folder) ? readdirSync(folder) : [])
     if (!wanted.delete(name) && !name.includes('.')) rmSync(join(folder, name), { force: true })
   try {
-    for (const some of Map.groupBy(wanted.values(), (path) => formatOf(path)).values()) compile(some)
+    const batches = Map.groupBy(wanted.values(), (path, at) => `${formatOf(path)} ${Math.floor(at / batchFiles)}`)
+    for (const batch of batches.values()) compile(batch)
   } catch {
     // The test that loads the faulty file fails with its error.
   }

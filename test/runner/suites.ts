@@ -1,4 +1,5 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { delimiter, join, relative, resolve } from 'node:path'
 import { pathWithDebian11 } from '../support/hosts/debian-11.js'
 import { haproxyDirectory, otherHaproxys } from '../support/http/haproxy.js'
@@ -87,9 +88,12 @@ const suites: Suite[] = [
   { name: 'arm64', paths: ['test/arm64'], timeoutMs: 60_000, usualSeconds: 600, needsRoot: true, emulates: true },
 ]
 
+/** Each thread of the linter works out the same types again. */
+const lintThreads = Math.ceil(availableParallelism() / 2)
+
 const checks: CheckJob[] = [
   { name: 'types', command: ['npm', 'run', '--silent', 'typecheck'] },
-  { name: 'lint', command: ['node_modules/.bin/oxlint'] },
+  { name: 'lint', command: ['env', `GOMAXPROCS=${lintThreads}`, 'node_modules/.bin/oxlint'] },
   { name: 'format', command: ['node_modules/.bin/biome', 'format', '.'] },
   { name: 'generated', command: [process.execPath, '--import', 'tsx', 'scripts/gen-proto.mjs', '--check'] },
 ]
