@@ -1,9 +1,15 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process'
-import { cpSync, existsSync } from 'node:fs'
+import { cpSync, existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually, stretchByLoad } from '../eventually.js'
 import { skipWithout } from '../skip.js'
 import type { NetworkHost } from './network-host.js'
+
+/** The machine's own configuration of the bus would start its polkitd for each of firewalld's calls. */
+const describeBus = (path: string): string => `<busconfig>
+  <listen>unix:path=${path}</listen>
+  <policy context="default"><allow own="*"/><allow send_destination="*"/><allow receive_sender="*"/></policy>
+</busconfig>`
 
 /** Runs the real firewalld on the host during `work`, with a message bus and a permanent configuration of its own. */
 export async function withFirewalld(test: Mocha.Context, host: NetworkHost, work: () => Promise<void>): Promise<void> {
@@ -16,13 +22,8 @@ export async function withFirewalld(test: Mocha.Context, host: NetworkHost, work
   const run = (...command: string[]): number =>
     children.push(spawn('nsenter', [`--net=${host.host}`, ...command], { stdio: 'ignore', cwd: host.folder }))
   try {
-    run(
-      'dbus-daemon',
-      '--config-file=/usr/share/dbus-1/system.conf',
-      `--address=unix:path=${bus}`,
-      '--nofork',
-      '--nopidfile',
-    )
+    writeFileSync(`${bus}.conf`, describeBus(bus))
+    run('dbus-daemon', `--config-file=${bus}.conf`, '--nofork', '--nopidfile')
     await eventually('the bus is there', () => existsSync(bus))
     run('firewalld', '--nofork', '--nopid', '--system-config', config)
     await eventually(
