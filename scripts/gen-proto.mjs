@@ -4,6 +4,7 @@
 //   npm run gen              after editing a declaration or a .proto file
 //   npm run gen -- --check   changes nothing, and fails if one of these files is stale
 import { execFileSync } from 'node:child_process'
+import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { fileURLToPath } from 'node:url'
@@ -13,8 +14,10 @@ import { specsProto } from './proto-text.ts'
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 /** @param {string} name */
 const bin = (name) => join(root, 'node_modules/protobufjs-cli/bin', name)
-/** @type {(name: string, args: string[]) => unknown} */
-const run = (name, args) => execFileSync(process.execPath, [bin(name), ...args], { stdio: 'inherit', cwd: root })
+/** @type {(name: string, args: string[]) => string} */
+const run = (name, args) =>
+  execFileSync(process.execPath, [bin(name), ...args], { cwd: root, encoding: 'utf8', maxBuffer: 2 ** 26 })
+const toolVersion = JSON.parse(readFileSync(bin('../package.json'), 'utf8')).version
 
 // Only encode and decode are needed: src/wire/encoding/codec.ts converts messages to model objects itself, in one pass.
 const flags = [
@@ -43,11 +46,32 @@ function replaceLine(text, line, replacement) {
 }
 
 /**
+ * The first line of the declarations, with a checksum of their source and their own text. pbts takes half a minute, so it
+ * runs only if this line no longer fits.
+ * @type {(commented: string, declarations: string) => string}
+ */
+const describeOrigin = (commented, declarations) =>
+  `// Written by pbts ${toolVersion}, checksum ${hash('sha256', readFileSync(commented, 'utf8') + declarations)}\n`
+
+/**
+ * @param {string} commented The path of the program, with its comments.
+ * @param {string} path Within the repository.
+ */
+function makeDeclarations(commented, path) {
+  const present = existsSync(join(root, path)) ? readFileSync(join(root, path), 'utf8') : ''
+  if (present.startsWith(describeOrigin(commented, present.slice(present.indexOf('\n') + 1)))) return present
+  const declarations = run('pbts', [commented])
+  return describeOrigin(commented, declarations) + declarations
+}
+
+/**
  * @param {string} folder
- * @param {string} out
+ * @param {string} top
+ * @param {string} directory
  * @param {string} name
  */
-function generate(folder, out, name) {
+function generate(folder, top, directory, name) {
+  const out = join(top, directory)
   mkdirSync(out, { recursive: true })
   const protos = readdirSync(folder)
     .filter((file) => file.endsWith('.proto'))
@@ -59,7 +83,7 @@ function generate(folder, out, name) {
   const commented = join(out, `.commented-${process.pid}.js`)
   try {
     run('pbjs', target(commented))
-    run('pbts', ['-o', join(out, `${name}.d.ts`), commented])
+    writeFileSync(join(out, `${name}.d.ts`), makeDeclarations(commented, join(directory, `${name}.d.ts`)))
   } finally {
     rmSync(commented, { force: true })
   }
@@ -82,9 +106,9 @@ function generate(folder, out, name) {
 function generateAll(out) {
   mkdirSync(join(out, 'proto'), { recursive: true })
   writeFileSync(join(out, 'proto/specs.proto'), specsProto())
-  generate(join(root, 'proto'), join(out, 'src/wire/gen'), 'skep')
-  generate(join(root, 'proto/csi'), join(out, 'src/wire/gen'), 'csi')
-  generate(join(root, 'proto/buildkit'), join(out, 'src/buildkit/gen'), 'buildkit')
+  generate(join(root, 'proto'), out, 'src/wire/gen', 'skep')
+  generate(join(root, 'proto/csi'), out, 'src/wire/gen', 'csi')
+  generate(join(root, 'proto/buildkit'), out, 'src/buildkit/gen', 'buildkit')
 }
 
 /** The generated files that are missing from the repository, or differ from what would be written now. */

@@ -1,3 +1,4 @@
+// Written by pbts 2.7.1, checksum 45e26fd352e4806e80487d5f8660b07917bad19c2003e22cb3b364b14e5faa5a
 import * as $protobuf from "protobufjs";
 import Long = require("long");
 

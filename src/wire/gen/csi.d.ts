@@ -1,3 +1,4 @@
+// Written by pbts 2.7.1, checksum 898de60fbd185cce6c9344e5898a85c48e4e7c3d7fa2a881c470d40e7bc3b7d5
 import * as $protobuf from "protobufjs";
 import Long = require("long");
 

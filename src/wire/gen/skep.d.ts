@@ -1,3 +1,4 @@
+// Written by pbts 2.7.1, checksum 3c87ae5065000c3640edaf22f354a0387fa940f4fe6b7210a9569b0b52d7030b
 import * as $protobuf from "protobufjs";
 import Long = require("long");
 
