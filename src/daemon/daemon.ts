@@ -329,7 +329,7 @@ export async function startDaemon(
     )
     agent.answers.set(questions.volumeRestore, (order) => restores.answer(order))
     const backupJobs = scope.use(new BackupJobTable(clock, () => swarm.membership?.session.state))
-    serveImageJobs(backupJobs, { ...restic, images: parts.images.store, ids }, swarm)
+    serveImageJobs(backupJobs, { ...restic, images: parts.images.store }, swarm)
     backupJobs
       .set('probe', (order, call) => backups.probe(order, call))
       .set('save', (order, call) => backups.save(order, call))

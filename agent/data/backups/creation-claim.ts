@@ -2,11 +2,11 @@
  * `restic init` takes no lock. Two at once each write a master key, and the later config makes all that the other host has
  * saved unreadable. So a host first writes a claim, and then lists the claims: of two hosts, at least one sees the other.
  */
-import { randomBytes, randomInt } from 'node:crypto'
 import { anySignal } from '#base/abort.js'
 import { delay, TimeLimit, type Clock } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
 import { getOrCreate } from '#base/get-or-create.js'
+import type { IdSource } from '#base/id.js'
 import type { FolderFiles } from './files/folder-files.js'
 
 /** Credentials may always delete there, and restic skips the names that are no ids. */
@@ -22,19 +22,20 @@ const withdrawalTimeoutMs = 10_000
 interface Creation {
   claims: FolderFiles
   clock: Clock
+  ids: IdSource
   signal: AbortSignal
   onWait(): void
 }
 
 /** Runs `create` while no other host does. It has to end when its signal aborts. */
 export async function createAlone(creation: Creation, create: (signal: AbortSignal) => Promise<void>): Promise<void> {
-  const { claims, clock } = creation
+  const { claims, clock, ids } = creation
   const seenSinceMs = new Map<string, number>()
   const isAlive = (name: string): boolean =>
     clock.monotonicMs() - getOrCreate(seenSinceMs, name, () => clock.monotonicMs()) < deadAfterMs
   const tooSlow = (): Error => new StatusError('deadline', 'the repository was not created in time: check its server')
   for (;;) {
-    const own = `creating-${randomBytes(8).toString('hex')}`
+    const own = `creating-${ids.hexId().slice(0, 16)}`
     using limit = new TimeLimit(clock, claimLifeMs, tooSlow)
     using signal = anySignal(creation.signal, limit.signal)
     try {
@@ -48,7 +49,8 @@ export async function createAlone(creation: Creation, create: (signal: AbortSign
       await withdraw(creation, own)
     }
     creation.onWait()
-    await delay(clock, randomInt(500, 3_000), creation.signal)
+    // The claim's random name keeps two hosts from trying again at the same time.
+    await delay(clock, 500 + (Number.parseInt(own.slice(-4), 16) % 2_500), creation.signal)
   }
 }
 

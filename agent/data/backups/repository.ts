@@ -5,6 +5,7 @@ import { PassThrough } from 'node:stream'
 import { anySignal } from '#base/abort.js'
 import { delay, TimeLimit } from '#base/clock.js'
 import { conflict, internal, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
+import type { IdSource } from '#base/id.js'
 import { explainStrayText, parseCredentials, parseRepository } from '#model/data/backup-repository.js'
 import { repositoryError } from '#model/data/repository-faults.js'
 import type { BackupCall } from '#model/data/volume-backup.js'
@@ -53,6 +54,7 @@ const forceRemedy = 'mount its disk, or create the repository all the same with 
 type RunOptions = Partial<ResticOptions>
 
 export interface RepositoryDeps extends ResticDeps {
+  ids: IdSource
   lockOwners: LockOwners
   /** Gets all credentials that this node uses, to keep their files out of images. */
   rememberCredentials(credentials: string): Promise<void>
@@ -121,6 +123,7 @@ export class ResticRepository {
     const creation = {
       claims: openRepositoryFolder(this.deps, this.access, claimFolder),
       clock: this.deps.clock,
+      ids: this.deps.ids,
       signal: this.call.signal,
       onWait: () => this.call.onProgress?.({ phase: 'opening', waitsFor: 'another host that creates the repository' }),
     }

@@ -22,6 +22,7 @@ export function createResticDeps(parts: HostParts, config: DaemonConfig, ids: Id
     proxies: proxySettings(config, process.env),
     cgroup: parts.backupGroup,
     clock,
+    ids,
   }
 }
 

@@ -89,6 +89,7 @@ export class BackupHost {
       cacheFolder: join(this.folder, 'cache'),
       environment,
       clock,
+      ids,
     }
     this.backups = new HostBackups({
       volumes,

@@ -28,6 +28,7 @@ export class CatalogHost implements Disposable {
     cacheFolder: join(this.folder, 'cache'),
     environment: { PATH: `${this.folder}:${process.env['PATH']}` },
     clock: systemClock,
+    ids: this.ids,
   }
   readonly openCatalog = catalogOpener(this.deps)
 

@@ -106,10 +106,11 @@ export class SavedBackups {
 
   private open(): Promise<ResticRepository> {
     const { folder, environment } = this
-    const lockOwners = new LockOwners(join(folder, 'own-locks'), { ids: idSource(systemRng), clock: systemClock })
+    const given = { ids: idSource(systemRng), clock: systemClock }
+    const lockOwners = new LockOwners(join(folder, 'own-locks'), given)
     const folders = { workFolder: join(folder, 'own-work'), cacheFolder: join(folder, 'own-cache') }
     return ResticRepository.prepare(
-      { ...folders, lockOwners, rememberCredentials: () => Promise.resolve(), environment, clock: systemClock },
+      { ...folders, ...given, lockOwners, rememberCredentials: () => Promise.resolve(), environment },
       { ...this.access, ...call },
     )
   }

@@ -4,7 +4,6 @@ import { Readable } from 'node:stream'
 import { finished } from 'node:stream/promises'
 import { chunksUnlessAborted } from '#base/abort.js'
 import { internal, messageOf, notFound, withMessage } from '#base/errors.js'
-import type { IdSource } from '#base/id.js'
 import { Scope } from '#base/scope.js'
 import { shortId } from '#base/short-id.js'
 import { hexOf, MediaType } from '#engine/image/descriptor.js'
@@ -37,7 +36,6 @@ import { keepRestoredImage } from './restored-image.js'
 
 export interface ImageJobDeps extends RepositoryDeps {
   images: ImageStore
-  ids: IdSource
 }
 
 /** For the progress of a download. The snapshots of earlier releases lack it. */
