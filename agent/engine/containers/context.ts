@@ -1,6 +1,7 @@
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import type { Bucket } from '#base/key-value.js'
+import type { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import type { IdMapping } from '#model/containers/id-mapping.js'
@@ -169,8 +170,10 @@ export interface EngineContext {
   background: Background
   logs: ContainerLogs
   layerKeeper?: LayerKeeper
-  /** For each file that is mounted alone, its writers. The one that has started last comes first. */
+  /** For each file that is mounted alone, its writers. The one that has got or left its companions last comes first. */
   fileWriters: Bucket<FileWriter[]>
+  /** Orders the work on the companions of a file, by its key in `fileWriters`. */
+  companionTurns: KeyedSequencer
   /** The path that a new container gets for the source of a bind mount, if that may be another. */
   bindSource?: (name: string, labels: Record<string, string> | undefined, source: string) => string
   logPlugins: LogPlugins

@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events'
 import { mkdirSync } from 'node:fs'
 import { conflict, invalid, unavailable } from '#base/errors.js'
 import type { KeyValueStore } from '#base/key-value.js'
+import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { AttachOptions, AttachSession, LogsOptions, OutputChunk, WaitCondition } from '#model/engine-api/attach.js'
 import type { CommitOptions } from '#model/engine-api/commit.js'
 import type {
@@ -56,6 +57,7 @@ import { killContainer, pauseContainer, stopContainer, unpauseContainer, type St
 import { superviseContainers } from './life/supervision.js'
 import { probeTraffic } from './life/traffic-probe.js'
 import { updateContainer } from './life/update.js'
+import { saveCompanions } from './life/save-companions.js'
 import { findVolumesBeside, whileWritersFrozen } from './life/volume-writers.js'
 import { waitContainer, waitForEnd } from './life/wait.js'
 import { connectNetwork, disconnectNetwork, removeLink } from './net/networks.js'
@@ -192,6 +194,7 @@ export class Engine implements AsyncDisposable {
         },
       ),
       fileWriters: db.bucket('file-writers'),
+      companionTurns: new KeyedSequencer(),
       volumeHolds: new Set(),
       isHostStopping: false,
       ending: ending.signal,
@@ -401,6 +404,11 @@ export class Engine implements AsyncDisposable {
     pauseMaxMs?: number,
   ): Promise<T> {
     return whileWritersFrozen(this.context, names, signal, work, pauseMaxMs)
+  }
+
+  /** See `saveCompanions`. */
+  saveCompanions(names: readonly string[], signal: AbortSignal): Promise<void> {
+    return saveCompanions(this.context, names, signal)
   }
 
   async rename(ref: string, name: string): Promise<void> {

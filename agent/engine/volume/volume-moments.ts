@@ -257,8 +257,10 @@ export class VolumeMoments {
     const folder = join(volumes.root, momentsFolder, this.newVersion())
     const moving = new Map<string, MovingVolume>()
     const turns = new KeyedSequencer()
-    const send: MovePasses['send'] = (name, isLast, call) => {
+    const send: MovePasses['send'] = async (name, isLast, call) => {
       call.signal.throwIfAborted()
+      // That may have failed when the last writer ended.
+      if (isLast) await engine.saveCompanions?.([name], call.signal)
       const volume = moving.get(name) ?? new MovingVolume(this.deps, join(folder, name))
       moving.set(name, volume)
       // A host that cannot freeze containers can still move their volumes.

@@ -1,5 +1,4 @@
 import { strict as assert } from 'node:assert'
-import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { powerCut } from '../../lab/faults.js'
@@ -7,22 +6,11 @@ import type { LabHost } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
 import type { Outcome } from '../../lab/run-program.js'
 import { printLogs, startSwarm } from '../../lab/swarm.js'
-import { filesWithLibraries } from '../../support/engine/host-files.js'
+import { createDatabase, insert, loadSqliteImage, select, sqlite } from '../../support/data/sqlite-file.js'
 import { eventually } from '../../support/eventually.js'
-import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { quickService } from '../../support/sources/lab-forge.js'
 
 const patiently = { timeoutMs: 90_000, everyMs: 300 }
-/** As a program that never closes its database, it leaves its rows in the write-ahead log. */
-const sqlite = (sql: string): string =>
-  `/usr/bin/sqlite3 -cmd '.output /dev/null' -cmd '.dbconfig no_ckpt_on_close on' -cmd .output /app/app.db "${sql}"`
-const insert = (row: string): string => sqlite(`insert into rows values ('${row}')`)
-const select = sqlite("select group_concat(name, ' ') from rows")
-
-function createDatabase(path: string, row: string, mode = 'wal'): void {
-  const sql = `pragma journal_mode=${mode}; create table rows(name); insert into rows values ('${row}')`
-  execFileSync('/usr/bin/sqlite3', [path, sql])
-}
 
 describe('a SQLite file that is mounted alone', function () {
   this.timeout(240_000)
@@ -33,9 +21,7 @@ describe('a SQLite file that is mounted alone', function () {
   before(async () => {
     lab = await startSwarm({ hosts: 1, managers: 1 })
     host = lab.host(1)
-    const image = { name: 'sqlite', command: ['sh'], files: filesWithLibraries(['/usr/bin/sqlite3']) }
-    writeFileSync(pathOf('images.tar'), await busyboxArchive([image]))
-    await host.docker('load', '-q', '-i', pathOf('images.tar'))
+    await loadSqliteImage(lab.folder, [host])
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)
@@ -45,7 +31,7 @@ describe('a SQLite file that is mounted alone', function () {
   for (const stack of ['volume', 'bind'])
     describe(`as a ${stack} of a stack`, function () {
       this.bail(true)
-      function deploy(version: number, more: object = {}): Promise<Outcome> {
+      function deploy(version: number, more: object = {}, ...flags: string[]): Promise<Outcome> {
         const app = quickService({
           image: 'sqlite',
           environment: { VERSION: version },
@@ -56,7 +42,7 @@ describe('a SQLite file that is mounted alone', function () {
           ...more,
         })
         writeFileSync(pathOf(stack, 'compose.yml'), JSON.stringify({ services: { app } }))
-        return host.trySkep('deploy', '--yes', '-f', pathOf(stack, 'compose.yml'), stack)
+        return host.trySkep('deploy', '--yes', ...flags, '-f', pathOf(stack, 'compose.yml'), stack)
       }
       async function update(version: number): Promise<void> {
         const { code, stdout, stderr } = await deploy(version)
@@ -112,6 +98,19 @@ describe('a SQLite file that is mounted alone', function () {
         await update(6)
         assert.equal(await run(select), 'a b c e f g h')
       })
+
+      it('fails an update that would start the new task beside the one with the log', async () => {
+        const startFirst = { deploy: { update_config: { order: 'start-first' } } }
+        const asked = await deploy(7, startFirst)
+        // Only a volume needs consent for that.
+        const [, planId] = /--if-plan\s+(\w+)/.exec(asked.stderr) ?? []
+        const { code, stdout, stderr } = planId ? await deploy(7, startFirst, '--if-plan', planId) : asked
+        assert.equal(code, 1, stdout + stderr)
+        assert.match((stdout + stderr).replaceAll(/\s+/g, ' '), /only it has the log of \/app\/app\.db/)
+        assert.equal(await run(`echo $VERSION; ${select}`), '6\na b c e f g h')
+        await update(8)
+        assert.equal(await run(`echo $VERSION; ${select}`), '8\na b c e f g h')
+      })
     })
 
   describe('in containers', () => {
@@ -139,6 +138,32 @@ describe('a SQLite file that is mounted alone', function () {
       await start('killed')
       await create('next', 'journal.db', `${select}; ${sqlite('select count(*) from large')}`)
       assert.equal(await start('next'), 'a\n300')
+    })
+
+    it("keeps a server's log after another container has read the file beside it", async () => {
+      createDatabase(pathOf('served.db'), 'a')
+      await create('server', 'served.db', 'sleep 600')
+      await host.docker('start', 'server')
+      await host.docker('exec', 'server', 'sh', '-c', insert('b'))
+      await create('reader', 'served.db', select)
+      await start('reader')
+      await host.docker('kill', 'server')
+      await create('successor', 'served.db', select)
+      assert.equal(await start('successor'), 'a b')
+    })
+
+    it('gets no old log from a container that was idle while another changed the file', async () => {
+      createDatabase(pathOf('shared.db'), 'a')
+      await create('earlier', 'shared.db', insert('b'))
+      await start('earlier')
+      for (const name of ['busy', 'idle']) {
+        await create(name, 'shared.db', 'sleep 600')
+        await host.docker('start', name)
+      }
+      await host.docker('exec', 'busy', '/usr/bin/sqlite3', '/app/app.db', "insert into rows values ('c')")
+      for (const name of ['busy', 'idle']) await host.docker('kill', name)
+      await create('later', 'shared.db', select)
+      assert.equal(await start('later'), 'a b c')
     })
 
     it('gets no old log after its owner has written another database into it', async () => {

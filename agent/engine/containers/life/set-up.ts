@@ -31,8 +31,9 @@ import { signalNumber } from '../signals.js'
 import { containerSpec } from './container-spec.js'
 import { whileSourcesAnswer } from './silent-sources.js'
 import { fillVolume, fillVolumes } from './fill-volumes.js'
-import { noteLeftFiles, takeCompanions, type WrittenFile } from './hand-on-companions.js'
+import { takeCompanions, type WrittenFile } from './hand-on-companions.js'
 import { prepareImageMount } from './image-mounts.js'
+import { leaveCompanions } from './save-companions.js'
 import { isLaidIntoVolume, layShippedVolume, leaveShippedVolumes } from './shipped-volumes.js'
 import { removeStaged, StagedMounts } from './staged-mounts.js'
 import { refreshPrograms, runtimeOf } from './installed-programs.js'
@@ -181,7 +182,7 @@ const companions: SetUpStep = {
   up: async (context, container, { writtenFiles, rootfs: folder, user }) => {
     for (const file of writtenFiles) await takeCompanions(context, container, { folder, users: user }, file)
   },
-  down: noteLeftFiles,
+  down: leaveCompanions,
 }
 
 /** A container cannot reach what was written with the host's ids, as by one without a user namespace. */

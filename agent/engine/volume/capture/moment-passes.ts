@@ -23,6 +23,8 @@ export interface Freezer {
     work: (freeze: Freeze) => Promise<T>,
     pauseMaxMs?: number,
   ): Promise<T>
+  /** Brings the data that belongs to these volumes, but is in a container's layer, into them. No writer may run meanwhile. */
+  saveCompanions?(names: readonly string[], signal: AbortSignal): Promise<void>
 }
 
 /** Lets the captures of several nodes share one moment. A capture that fails stops waiting for it. */
@@ -250,7 +252,7 @@ export class MomentPasses {
       const signal = anySignal(this.sources.signal, late.signal)
       try {
         // The containers go on even if the copy hangs in the kernel.
-        copied = this.runAll(names, (capturer, source) => capturer.take(source, signal, budget), signal)
+        copied = this.takeAll(names, budget, signal)
         await unlessAborted(Promise.all([copied, barrier?.whileFrozen()]), signal)
       } finally {
         timer?.cancel()
@@ -264,6 +266,11 @@ export class MomentPasses {
     } finally {
       await copied?.catch(() => undefined)
     }
+  }
+
+  private async takeAll(names: string[], budget: PassRequest['budget'], signal: AbortSignal): Promise<void> {
+    await this.deps.engine.saveCompanions?.(names, signal)
+    await this.runAll(names, (capturer, source) => capturer.take(source, signal, budget), signal)
   }
 
   private describe(name: string): { subject: string; label: string } {
