@@ -17,6 +17,7 @@ const claimPattern = /^creating-[0-9a-f]{16}$/
 const claimLifeMs = 5 * 60_000
 /** A claim that is seen for so long is that of a host which has died. */
 const deadAfterMs = claimLifeMs + 60_000
+const claimAttemptsMax = 4
 const withdrawalTimeoutMs = 10_000
 
 interface Creation {
@@ -54,15 +55,20 @@ export async function createAlone(creation: Creation, create: (signal: AbortSign
   }
 }
 
-/** If that fails, restic mostly fails too, and knows more about the reason. Or the server needs a way that only restic has. */
+/**
+ * A request may fail because the other host changes the directory at that moment, so it is repeated. If it keeps failing,
+ * restic mostly fails too, and knows more about the reason. Or the server needs a way that only restic has.
+ */
 async function claim(claims: FolderFiles, name: string, signal: AbortSignal): Promise<string[]> {
-  try {
-    await claims.create(signal)
-    await claims.put(name, Buffer.from(name), signal)
-    return await claims.list(signal)
-  } catch {
-    return []
-  }
+  for (let attempt = 0; attempt < claimAttemptsMax; attempt++)
+    try {
+      await claims.create(signal)
+      await claims.put(name, Buffer.from(name), signal)
+      return await claims.list(signal)
+    } catch {
+      signal.throwIfAborted()
+    }
+  return []
 }
 
 /** A claim that stays only delays the next host that finds no repository. */
