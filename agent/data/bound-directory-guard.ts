@@ -39,7 +39,7 @@ export class BoundDirectoryGuard {
         return {
           kind: 'obstacle',
           detail: `its directory ${path} has vanished, ${cause}`,
-          remedy: `Mount its disk. To go on without that data, run "skep volume confirm ${nodeName}:${source}"`,
+          remedy: `Mount its disk. To go on without that data, ${folder ? '' : 'create the directory, and '}run "skep volume confirm ${nodeName}:${source}"`,
         }
       if (folder) await this.noteUse(path, folder)
       else await this.remakeIfCleared(path).catch(() => undefined)

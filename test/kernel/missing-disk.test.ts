@@ -72,6 +72,7 @@ describe('a task whose bound directory was on a disk that is no longer mounted',
   it('goes on without it once a user confirms that, which counts only while the disk is missing', async () => {
     assert.equal(await guard.confirm(path), false)
     unmountDisk()
+    assert.match(await findObstacle(), /create the directory, and run "skep volume confirm/)
     runShell(root, 'mkdir mnt/db')
     assert.ok((await findObstacle()).includes(`"skep volume confirm host1:${path}"`))
     assert.equal(await guard.confirm(path), true)

@@ -153,7 +153,8 @@ function listWaysToLeave(tx: ReadTx, task: VolumeUser, home: Place): string[] {
 }
 
 function describeGivingUp(task: VolumeUser, home: Place): string {
-  return `"${commandToGiveUp(task, home)}" lets the task start on another node, without the data of ${home.nodeName}`
+  const place = isNamedVolume(task, home) ? 'another node' : 'another node on which you have created the directory'
+  return `"${commandToGiveUp(task, home)}" lets the task start on ${place}, without the data of ${home.nodeName}`
 }
 
 /** Whether the task is a member of a declared cluster that still has a member to copy the data from. */
