@@ -65,13 +65,13 @@ export class BuildNames {
     }
     const target = store.target(id)
     markForServices(store, [id], newServiceMark(store, [reference], true))
-    // Of all managers, one that has the index stays the newest, because only it has the other platforms.
+    // Managers use the newest tag. A node with only one platform dates its tag earlier, so that the full index wins.
     await store.setName(reference, target, Math.max(1, target === id ? taggedAtMs - 1 : taggedAtMs), builder)
     store.emit('tag', id, { name: familiarName(reference) })
   }
 }
 
-/** Whoever has built, pulled or tagged the name since the stack's build means to use that image next. */
+/** The name stays with an image that a user has built, pulled or tagged after the stack's build, for the next deployment. */
 function mayMove(present: NamedImage | undefined, { builder, isOwnBuild, taggedAtMs }: NameImageOrder): boolean {
   if (!isOwnBuild) return present?.builder === builder
   return !present || present.builder !== undefined || present.taggedAtMs < taggedAtMs

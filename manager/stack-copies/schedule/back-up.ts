@@ -53,7 +53,7 @@ async function backUpStack(run: Run, { clusterId }: BackupPlace, opened: OpenedR
   const checkOvertaken = (): boolean => (isOvertaken ||= readRevision() !== newest || hasChanged(run))
   const unmounted = await findUnmounted(run)
   const unmountedGroups = [...unmounted.groups, ...unmounted.unseen]
-  // Whoever has asked for a backup needs a moment of its own.
+  // Only a scheduled increment may be left out. A deployment needs its backup even if no data has changed.
   const needsChange = isIncremental && isScheduled
   if (needsChange && !(await hasUnsavedChanges(run, unmountedGroups))) return { failures: [] }
   const results = await saveData(run, checkOvertaken, unmountedGroups)

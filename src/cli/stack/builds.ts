@@ -1,6 +1,6 @@
 /**
- * The builds of one deployment. They have temporary tags until the managers have accepted it, because later commands roll out whatever an
- * image's name means, and another deployment may build the same name meanwhile.
+ * The builds of one deployment. They have temporary tags until the managers have accepted it, because later commands roll
+ * out whatever an image's name means, and another deployment may build the same name meanwhile.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'

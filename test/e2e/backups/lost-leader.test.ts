@@ -55,7 +55,7 @@ describe("a worker's long backup", function () {
     await asking
     await sleep(leaderlessMs)
     await manager.restart()
-    // A backup that had begun again would start restic meanwhile.
+    // Nothing shows that the leader has joined the job. If it began the backup again, restic would start in this time.
     await sleep(20_000)
     rmSync(pathOf('slow'))
     await eventually(

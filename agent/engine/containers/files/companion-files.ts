@@ -29,7 +29,10 @@ import { byteString, osPath } from '../../snapshot/paths.js'
 import { BlockReader, fileBaseline } from '../../volume/capture/blocks.js'
 import { hold, type Held } from '../../volume/shipped/held-paths.js'
 
-/** What follows the file's name, as in `app.db-wal`. With any extension, `bot.db` would belong to a program `bot`. */
+/**
+ * A companion has the mounted file's name and this suffix, as in `app.db-wal`. Other extensions do not count, or `bot.db`
+ * would be taken for a companion of a mounted program `bot`.
+ */
 const suffixPattern = /^(-\w+|\.wal)$/
 /** SQLite's index of its log. Readers write to it too, and it has no data of its own. */
 const indexSuffix = '-shm'
